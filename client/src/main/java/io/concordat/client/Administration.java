@@ -4,8 +4,12 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.NodeOperations;
-import io.concordat.client.Messages.Answer;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.Messages;
+import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.client.internal.reads.IdempotentRequests;
 import io.concordat.error.ErrorCode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -19,16 +23,16 @@ public final class Administration {
     private static final int TRANSFER = 1;
     private static final int SNAPSHOT = 2;
 
-    private final ClusterClient client;
+    private final ClientCore client;
     private final ClientContext context;
 
-    private Administration(ClusterClient client) {
+    private Administration(ClientCore client) {
         this.client = client;
         this.context = client.context;
     }
 
     public static Administration through(ClusterClient client) {
-        return new Administration(client);
+        return new Administration(client.core);
     }
 
     public record Leadership(int leader, long term) {}
@@ -68,7 +72,7 @@ public final class Administration {
     /** As {@link #saveSnapshot(int, Duration)}, but not before {@code node} has executed the batch {@code index}. */
     public CompletableFuture<Long> saveSnapshot(int node, long index, Duration timeout) {
         long by = context.deadline(timeout);
-        return client.status(node, index, timeout).thenCompose(status -> {
+        return client.status(node, index, timeout, timeout).thenCompose(status -> {
             Duration left = Duration.ofNanos(by - context.now());
             if (status.getAppliedIndex() >= index) {
                 return saveSnapshot(node, left);

@@ -6,6 +6,8 @@ import io.concordat.api.Outcome;
 import io.concordat.api.Subscription;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.feed.RemoteFeed;
+import io.concordat.client.internal.session.SharedSession;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientGroup implements Group {
     private final String name;
+    private final ClusterClient client;
     private final SharedSession sessions;
     private final Duration timeout;
     private final int readsAt;
@@ -30,17 +33,19 @@ public final class ClientGroup implements Group {
 
     /** {@code timeToLive} is asked whenever a session is opened. */
     public ClientGroup(String name, ClusterClient client, Supplier<Duration> timeToLive, Duration timeout) {
-        this(name, new SharedSession(client, timeToLive), timeout, 0, null);
+        this.name = name;
+        this.client = client;
+        this.sessions = new SharedSession(client.core.context, client.core.sessions, timeToLive);
+        this.timeout = timeout;
+        this.readsAt = 0;
+        this.mapping = null;
     }
 
     private ClientGroup(
-            String name,
-            SharedSession sessions,
-            Duration timeout,
-            int readsAt,
-            @Nullable BiFunction<Bytes, Outcome, Outcome> mapping) {
-        this.name = name;
-        this.sessions = sessions;
+            ClientGroup base, Duration timeout, int readsAt, @Nullable BiFunction<Bytes, Outcome, Outcome> mapping) {
+        this.name = base.name;
+        this.client = base.client;
+        this.sessions = base.sessions;
         this.timeout = timeout;
         this.readsAt = readsAt;
         this.mapping = mapping;
@@ -53,7 +58,7 @@ public final class ClientGroup implements Group {
 
     @Override
     public ClientGroup within(Duration limit) {
-        return new ClientGroup(name, sessions, limit, readsAt, mapping);
+        return new ClientGroup(this, limit, readsAt, mapping);
     }
 
     @Override
@@ -61,12 +66,12 @@ public final class ClientGroup implements Group {
         if (node != 0 && !client().nodes().contains(node)) {
             throw new IllegalArgumentException("no node " + node + "; there are " + client().nodes());
         }
-        return new ClientGroup(name, sessions, timeout, node, mapping);
+        return new ClientGroup(this, timeout, node, mapping);
     }
 
     /** The same group and session. Calls end with what {@code function} makes of their request and outcome. */
     public ClientGroup mappingOutcomes(BiFunction<Bytes, Outcome, Outcome> function) {
-        return new ClientGroup(name, sessions, timeout, readsAt, function);
+        return new ClientGroup(this, timeout, readsAt, function);
     }
 
     private CompletableFuture<Outcome> mapped(Bytes request, CompletableFuture<Outcome> call) {
@@ -76,7 +81,7 @@ public final class ClientGroup implements Group {
 
     /** The client, for services that need sessions of their own. */
     public ClusterClient client() {
-        return sessions.client;
+        return client;
     }
 
     @Override
@@ -91,7 +96,7 @@ public final class ClientGroup implements Group {
 
     @Override
     public Subscription listen(long afterIndex, Changes.Listener listener) {
-        return RemoteFeed.start(client(), name, afterIndex, listener);
+        return RemoteFeed.start(client.core, name, afterIndex, listener);
     }
 
     @Override

@@ -1,10 +1,7 @@
 package io.concordat.client;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.change.ClusterMember;
-import io.concordat.change.Roster;
 import io.concordat.config.Limits;
-import io.concordat.config.internal.FaultModel;
 import io.concordat.crypto.Signer;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.runtime.HostRuntime;
@@ -45,27 +42,6 @@ public record ClientSetup(
         if (clientKey.length() != 32) {
             throw new IllegalArgumentException("a client key has 32 bytes, not " + clientKey.length());
         }
-    }
-
-    /** The same client in an epoch after the first. */
-    ClientSetup in(Roster roster, Limits ofEpoch) {
-        return new ClientSetup(
-                cluster,
-                group,
-                roster.voters().stream().map(ClusterMember::node).toList(),
-                clientKey,
-                signer,
-                dialer,
-                runtime,
-                callbacks,
-                ofEpoch,
-                timeouts,
-                roster.byzantine() ? ReplyRule.MATCHING : ReplyRule.LEADER);
-    }
-
-    /** How many nodes may fail while the group continues. */
-    int toleratedFaults() {
-        return FaultModel.of(replies.everyMember()).tolerated(nodes.size());
     }
 
     /**

@@ -1,6 +1,9 @@
 package io.concordat.client;
 
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.session.SessionCore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,13 +26,13 @@ public final class ClientShutdown {
     /** Without an answer for so long, all nodes are dialled to find out whether a quorum runs. */
     private static final long PROBE_NANOS = 100_000_000;
 
-    private final ClusterClient client;
+    private final ClientCore client;
     private final ClientContext context;
     private final long began;
-    private List<ClientSession> sessions = List.of();
+    private List<SessionCore> sessions = List.of();
     private boolean probed;
 
-    private ClientShutdown(ClusterClient client) {
+    private ClientShutdown(ClientCore client) {
         this.client = client;
         this.context = client.context;
         this.began = context.now();
@@ -41,7 +44,8 @@ public final class ClientShutdown {
      * call it. Afterwards the runtimes may be closed.
      */
     public static void closeAll(Collection<ClusterClient> clients) {
-        List<ClientShutdown> all = clients.stream().map(ClientShutdown::new).toList();
+        List<ClientShutdown> all =
+                clients.stream().map(client -> new ClientShutdown(client.core)).toList();
         // Clients may share connections, so all finish a step before the next one begins.
         Futures.await(
                 Futures.all(all.stream().map(ClientShutdown::closeServices).toList()), SERVICES);
@@ -55,22 +59,22 @@ public final class ClientShutdown {
     }
 
     private CompletableFuture<Void> endSessions() {
-        List<ClientSession> ending = new ArrayList<>();
+        List<SessionCore> ending = new ArrayList<>();
         context.loop.execute(() -> {
             client.sessions.refuseNew();
             sessions = client.sessions.all();
-            for (ClientSession session : sessions) {
+            for (SessionCore session : sessions) {
                 if (session.leave(context.deadline(SESSIONS))) {
                     ending.add(session);
                 }
             }
         });
-        return until(() -> ending.stream().allMatch(ClientSession::hasEnded) || unreachable(), SESSIONS);
+        return until(() -> ending.stream().allMatch(SessionCore::hasEnded) || unreachable(), SESSIONS);
     }
 
     private CompletableFuture<Void> disconnect() {
         context.loop.execute(client::closeNow);
-        return until(() -> sessions.stream().allMatch(session -> session.delivery.isHandedOver()), FUTURES);
+        return until(() -> sessions.stream().allMatch(SessionCore::hasDelivered), FUTURES);
     }
 
     private boolean unreachable() {

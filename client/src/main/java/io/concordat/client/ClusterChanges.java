@@ -17,6 +17,15 @@ import io.concordat.change.internal.Succession;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.UserCode;
+import io.concordat.client.internal.change.CommonVersions;
+import io.concordat.client.internal.change.FirstMove;
+import io.concordat.client.internal.change.Poll;
+import io.concordat.client.internal.change.RunningChange;
+import io.concordat.client.internal.change.Survey;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.Messages;
+import io.concordat.client.internal.link.RequestFailures;
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
@@ -45,12 +54,12 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterChanges {
     private static final long GRACE_NANOS = 250_000_000;
 
-    private final ClusterClient client;
+    private final ClientCore client;
     private final ClientContext context;
     private final Consumer<MemberProgress> progress;
     private final Map<Integer, Bytes> clientKeys;
 
-    private ClusterChanges(ClusterClient client, Consumer<MemberProgress> progress, Map<Integer, Bytes> clientKeys) {
+    private ClusterChanges(ClientCore client, Consumer<MemberProgress> progress, Map<Integer, Bytes> clientKeys) {
         this.client = client;
         this.context = client.context;
         this.progress = progress;
@@ -62,12 +71,12 @@ public final class ClusterChanges {
      * of all groups.
      */
     public static ClusterChanges through(ClusterClient client) {
-        if (client.history().group() != client.context.setup.group()) {
+        if (client.history().group() != client.core.context.setup.group()) {
             throw new IllegalArgumentException(
                     "changes of the cluster need a client of group 0, but this is a client of group "
-                            + client.context.setup.group());
+                            + client.core.context.setup.group());
         }
-        return new ClusterChanges(client, member -> {}, Map.of());
+        return new ClusterChanges(client.core, member -> {}, Map.of());
     }
 
     /** While a change waits for a member, {@code listener} is called several times a second, as callbacks are. */
@@ -303,11 +312,11 @@ public final class ClusterChanges {
             return answer.payload().compact();
         }
         ClientException why = answer == null
-                ? ClientException.of(Objects.requireNonNull(failure))
+                ? RequestFailures.of(Objects.requireNonNull(failure))
                 : new ClientException(answer.failure().error(), answer.failure().text());
         throw new ClientException(
-                why.isFinal() ? why.code() : ErrorCode.NOT_READY,
-                "node " + node + " could not generate a key: " + why.reason());
+                RequestFailures.isFinal(why) ? why.code() : ErrorCode.NOT_READY,
+                "node " + node + " could not generate a key: " + RequestFailures.reason(why));
     }
 
     private static ClusterMember member(Configuration configuration, int node) {
@@ -402,7 +411,7 @@ public final class ClusterChanges {
         return Futures.cancelling(asItIs, asItIs.exceptionallyCompose(failure -> {
             if (!(Futures.cause(failure) instanceof ClientException refused
                     && refused.code() == ErrorCode.USAGE
-                    && refused.reason().contains("jvm.heap"))) {
+                    && RequestFailures.reason(refused).contains("jvm.heap"))) {
                 return CompletableFuture.failedFuture(failure);
             }
             return change(
@@ -478,7 +487,7 @@ public final class ClusterChanges {
     /** The release of {@code node}, and the code that it runs and could run. Any client may call it. */
     public CompletableFuture<NodeVersions> versions(int node, Duration timeout) {
         return within(timeout, () -> client.follower().refresh(node).thenCompose(status -> {
-            String release = Release.of(ClientException.shortened(status.getRelease()), status.getChanges());
+            String release = Release.of(RequestFailures.shortened(status.getRelease()), status.getChanges());
             return status.getChanges()
                     ? Survey.report(client, node).thenApply(report -> NodeVersions.of(release, report))
                     : CompletableFuture.completedFuture(NodeVersions.unchanging(node, release));

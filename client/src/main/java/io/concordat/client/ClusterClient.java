@@ -1,35 +1,21 @@
 package io.concordat.client;
 
 import io.concordat.api.Outcome;
-import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
-import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.NodeOperations;
-import io.concordat.client.Messages.Answer;
-import io.concordat.client.internal.CloseHooks;
-import io.concordat.client.internal.Durations;
-import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.KnownEpochs;
-import io.concordat.client.internal.UserCode;
-import io.concordat.error.ErrorCode;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.session.SessionCore;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,30 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterClient implements AutoCloseable {
     private static final int NONCE_BYTES = 16;
-    /** More than a frame adds to its query. */
-    private static final int QUERY_OVERHEAD = 64;
 
-    final ClientContext context;
-    final NodeConnections connections;
-    final Router router;
-    final LimitsRefresh refresh;
-    final SessionTable sessions;
-    final CloseHooks services = new CloseHooks();
-    private final SortedMap<Integer, Rejection> rejections = new TreeMap<>();
-    private final IdempotentRequests calls;
-    private final UnorderedReads reads;
-    private final @Nullable KnownEpochs known;
-    private final @Nullable EpochFollower follower;
-    private final Runnable stopListening;
-    private long epoch;
-    /** An epoch that the group has certainly reached. It may be one behind group 0. */
-    private volatile long reachedEpoch;
-
-    private final WakeUp wakeUp;
+    final ClientCore core;
 
     /** Starts a loop. Nodes are dialled at the first request. This client keeps the members of {@code setup}. */
     public ClusterClient(ClientSetup setup) {
-        this(setup, Optional.empty());
+        this.core = new ClientCore(setup, null);
     }
 
     /**
@@ -76,43 +44,12 @@ public final class ClusterClient implements AutoCloseable {
     @Deprecated
     @SuppressWarnings("exports") // for the other modules of Concordat
     public ClusterClient(ClientSetup setup, KnownEpochs epochs) {
-        this(setup, Optional.of(epochs));
-    }
-
-    private ClusterClient(ClientSetup first, Optional<KnownEpochs> epochs) {
-        this.known = epochs.orElse(null);
-        ClientSetup setup = first;
-        if (known != null) {
-            EpochHistory history = known.history();
-            setup = setupIn(first, known, history);
-            this.epoch = history.epoch();
-            this.reachedEpoch = Math.max(0, epoch - 1);
-        }
-        this.context = new ClientContext(setup, known);
-        this.wakeUp = new WakeUp(context.loop, context.clock, this::pump);
-        this.connections = new NodeConnections(context, new ConnectionEvents());
-        Backoff pauses = new Backoff(setup.timeouts().firstBackoff(), context.random);
-        this.follower =
-                known == null ? null : new EpochFollower(known, new AskedNodes(), context.loop, context.clock, pauses);
-        this.router = new Router(context, connections, follower, wakeUp);
-        this.refresh = new LimitsRefresh(context, follower);
-        this.sessions = new SessionTable(context, router, refresh);
-        this.calls = new IdempotentRequests(context, router, connections);
-        this.reads = new UnorderedReads(context, router, connections, calls);
-        this.stopListening =
-                known == null ? () -> {} : known.listen(longer -> context.loop.execute(this::enterNewestEpoch));
-    }
-
-    private static ClientSetup setupIn(ClientSetup earlier, KnownEpochs known, EpochHistory history) {
-        Configuration configuration = history.configuration();
-        return history.epoch() == 0
-                ? earlier
-                : earlier.in(history.roster(), configuration == null ? earlier.limits() : known.limits(configuration));
+        this.core = new ClientCore(setup, Objects.requireNonNull(epochs));
     }
 
     /** The newest epoch that this client has verified. */
     public long epoch() {
-        return known == null ? 0 : known.history().epoch();
+        return core.epoch();
     }
 
     /**
@@ -123,7 +60,7 @@ public final class ClusterClient implements AutoCloseable {
     @Deprecated
     @SuppressWarnings("exports") // for the other modules of Concordat
     public EpochHistory history() {
-        return known().history();
+        return core.history();
     }
 
     /**
@@ -131,27 +68,7 @@ public final class ClusterClient implements AutoCloseable {
      * The result ends the calls.
      */
     public AutoCloseable onEpoch(Consumer<Configuration> listener) {
-        return known().listen(longer -> {
-            Configuration configuration = longer.configuration();
-            if (configuration != null) {
-                context.deliver(() -> UserCode.run("A listener for epochs", () -> listener.accept(configuration)));
-            }
-        })::run;
-    }
-
-    boolean followsEpochs() {
-        return known != null;
-    }
-
-    KnownEpochs known() {
-        if (known == null) {
-            throw new IllegalStateException("this client was made without the epochs of its cluster");
-        }
-        return known;
-    }
-
-    EpochFollower follower() {
-        return Objects.requireNonNull(follower);
+        return core.onEpoch(listener);
     }
 
     /** As {@link #openSession(Duration, Duration, ClientSession.Listener)}, for a session without events. */
@@ -166,8 +83,7 @@ public final class ClusterClient implements AutoCloseable {
      */
     public CompletableFuture<ClientSession> openSession(
             Duration timeToLive, Duration timeout, ClientSession.Listener listener) {
-        ClientSession session = startSession(null, timeToLive, timeout, listener, ClientSession.Use.EXPLICIT);
-        return whenOpen(session);
+        return open(null, timeToLive, timeout, listener);
     }
 
     /**
@@ -178,36 +94,14 @@ public final class ClusterClient implements AutoCloseable {
         if (nonce.length() != NONCE_BYTES) {
             throw new IllegalArgumentException("a nonce has 16 bytes, not " + nonce.length());
         }
-        ClientSession session =
-                startSession(nonce, timeToLive, timeout, ClientSession.Listener.NONE, ClientSession.Use.EXPLICIT);
-        return whenOpen(session);
+        return open(nonce, timeToLive, timeout, ClientSession.Listener.NONE);
     }
 
-    /** A session whose caller has stopped waiting would renew itself for ever, so it is closed. */
-    private static CompletableFuture<ClientSession> whenOpen(ClientSession session) {
-        CompletableFuture<ClientSession> open = session.control.opened.thenApply(nothing -> session);
-        CompletableFuture<?> unused = open.whenComplete((taken, failure) -> {
-            if (taken == null) {
-                session.abandon();
-            }
-        });
-        return open;
-    }
-
-    /** Returns at once. The session tries to open for as long as commands wait for it. */
-    ClientSession startSession(Duration timeToLive, ClientSession.Listener listener, ClientSession.Use use) {
-        return startSession(
-                null, timeToLive, Duration.ofNanos(context.setup.timeouts().attempt()), listener, use);
-    }
-
-    private ClientSession startSession(
-            @Nullable Bytes nonce,
-            Duration timeToLive,
-            Duration timeout,
-            ClientSession.Listener listener,
-            ClientSession.Use use) {
-        return sessions.start(
-                nonce, new ClientSession.Terms(Durations.nanos(timeToLive), context.deadline(timeout), listener, use));
+    private CompletableFuture<ClientSession> open(
+            @Nullable Bytes nonce, Duration timeToLive, Duration timeout, ClientSession.Listener listener) {
+        SessionCore session = core.sessions.start(
+                nonce, timeToLive, timeout, ClientSession.receiver(listener), SessionCore.Use.EXPLICIT);
+        return session.whenOpen(new ClientSession(session));
     }
 
     /**
@@ -224,56 +118,7 @@ public final class ClusterClient implements AutoCloseable {
      * Duration)}.
      */
     public CompletableFuture<Outcome> query(Bytes query, int node, Duration timeout) {
-        if (node != 0 && !context.setup.replies().everyMember()) {
-            mustKnow(node);
-        }
-        long by = context.deadline(timeout);
-        int longest = context.setup.replies().everyMember()
-                ? context.setup.limits().bundleBytes()
-                : context.setup.limits().clientFrameBytes() - QUERY_OVERHEAD;
-        if (known == null || query.length() <= longest) {
-            return queryBy(query, node, by);
-        }
-        CompletableFuture<Void> refreshed = new CompletableFuture<>();
-        refresh.before(true, () -> context.deliver(() -> refreshed.complete(null)));
-        return refreshed.thenCompose(done -> queryBy(query, node, by));
-    }
-
-    private CompletableFuture<Outcome> queryBy(Bytes query, int node, long by) {
-        if (context.setup.replies().everyMember()
-                && query.length() > context.setup.limits().bundleBytes()) {
-            return CompletableFuture.completedFuture(new Outcome.Refused(
-                    ErrorCode.MALFORMED.name(),
-                    "a query of " + query.length() + " bytes is too long; limits.bundle-bytes is "
-                            + context.setup.limits().bundleBytes()));
-        }
-        IdempotentRequests.FrameFactory question =
-                id -> router.routing().query(id, query, node, context.timeoutMillis(by));
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
-        context.loop.execute(() -> reads.ask(query, new IdempotentRequests.Request(node, by, question, false), answer));
-        return outcome(answer);
-    }
-
-    /** A member may be removed at any time, so only a number that never was one is a mistake of the caller. */
-    private void mustKnow(int node) {
-        if (!allMembers().contains(node)
-                && !anyEpochSince(0, roster -> roster.member(node).isPresent())) {
-            throw new IllegalArgumentException("node " + node + " is not among the members " + allMembers());
-        }
-    }
-
-    private boolean anyEpochSince(long first, Predicate<Roster> test) {
-        if (known == null) {
-            return false;
-        }
-        EpochHistory history = known.history();
-        return LongStream.rangeClosed(first, history.epoch())
-                .mapToObj(history::roster)
-                .anyMatch(test);
-    }
-
-    private static CompletableFuture<Outcome> outcome(CompletableFuture<Answer> answer) {
-        return Futures.cancelling(answer, answer.handle(Messages::outcome));
+        return core.query(query, node, timeout);
     }
 
     /**
@@ -281,13 +126,7 @@ public final class ClusterClient implements AutoCloseable {
      * state hash at exactly that index. Fails with {@link ClientException} as soon as the node is found unreachable.
      */
     public CompletableFuture<StatusReply> status(int node, long atIndex, Duration wait, Duration timeout) {
-        mustKnow(node);
-        int waitMillis = (int) Math.min(Integer.MAX_VALUE, Durations.nanos(wait) / 1_000_000);
-        return ask(
-                        node,
-                        context.deadline(timeout),
-                        id -> Messages.status(context.setup.group(), id, atIndex, waitMillis))
-                .thenApply(answer -> ((Answer.StatusAnswer) answer).status());
+        return core.status(node, atIndex, wait, timeout);
     }
 
     /** As {@link #status(int, long, Duration, Duration)}, with {@code wait} equal to {@code timeout}. */
@@ -297,12 +136,7 @@ public final class ClusterClient implements AutoCloseable {
 
     /** By how much a deadline in cluster time may come early, besides the drift between clocks: {@link ReplyRule}. */
     public long surplusNanos() {
-        return context.setup.replies().surplusNanos();
-    }
-
-    LongSupplier surplusFromNow() {
-        long first = reachedEpoch;
-        return () -> anyEpochSince(first, Roster::byzantine) ? ReplyRule.MATCHING.surplusNanos() : surplusNanos();
+        return core.surplusNanos();
     }
 
     /**
@@ -310,36 +144,32 @@ public final class ClusterClient implements AutoCloseable {
      * change, so count on {@link ClientSession#timeToLive} only.
      */
     public Duration longestSession() {
-        return Duration.ofNanos(context.setup.limits().sessionLifeNanos());
+        return Duration.ofNanos(core.context.setup.limits().sessionLifeNanos());
     }
 
     /** How many BUSY answers this client has received. */
     public long busyAnswers() {
-        return context.flow.busyAnswers();
+        return core.context.flow.busyAnswers();
     }
 
     /** The clock and threads of this client, for services built on it. */
     public HostRuntime runtime() {
-        return context.setup.runtime();
+        return core.context.setup.runtime();
     }
 
     /** The executor that completes futures and calls listeners. */
     public Executor callbacks() {
-        return context.setup.callbacks();
+        return core.context.setup.callbacks();
     }
 
     /** The voters of the newest known epoch. */
     public List<Integer> nodes() {
-        return epoch() == 0
-                ? context.setup.nodes()
-                : history().roster().voters().stream().map(ClusterMember::node).toList();
+        return core.nodes();
     }
 
     /** The voters and the learners of the newest known epoch. */
     public List<Integer> allMembers() {
-        return epoch() == 0
-                ? context.setup.nodes()
-                : history().roster().members().stream().map(ClusterMember::node).toList();
+        return core.allMembers();
     }
 
     /**
@@ -348,267 +178,6 @@ public final class ClusterClient implements AutoCloseable {
      */
     @Override
     public void close() {
-        CompletableFuture<Void> unused = services.run();
-        context.loop.execute(this::closeNow);
-    }
-
-    void closeNow() {
-        if (!context.isClosed()) {
-            context.markClosed();
-            stopListening.run();
-            endAll(ErrorCode.NO_QUORUM, "the client was closed");
-            connections.all().forEach(connection -> connection.drop("CONNECTION_LOST", "closed"));
-            wakeUp.cancel();
-            context.setup.dialer().close();
-        }
-    }
-
-    private void endAll(ErrorCode code, String why) {
-        sessions.all().forEach(session -> session.end(new Outcome.Refused(code.name(), why)));
-        reads.orderAll();
-        calls.close(code, why);
-    }
-
-    CompletableFuture<Answer> ask(int node, long deadline, IdempotentRequests.FrameFactory question) {
-        return ask(new IdempotentRequests.Request(node, deadline, question, false));
-    }
-
-    CompletableFuture<Answer> ask(IdempotentRequests.Request request) {
-        CompletableFuture<Answer> result = new CompletableFuture<>();
-        context.loop.execute(() -> calls.ask(request, result));
-        return result;
-    }
-
-    /** One attempt at one node, for the client itself. It completes on the loop. */
-    CompletableFuture<Answer> askOnce(int node, IdempotentRequests.FrameFactory question) {
-        return ask(new IdempotentRequests.Request(
-                node, context.now() + context.setup.timeouts().attempt(), question, true));
-    }
-
-    /** One of {@link NodeOperations}, as {@link #askOnce}. */
-    CompletableFuture<Answer.AdminAnswer> operation(int node, int operation, Bytes question) {
-        return Futures.map(
-                askOnce(node, id -> Messages.operation(context.setup.group(), id, operation, question)),
-                Answer.AdminAnswer.class::cast);
-    }
-
-    private final class AskedNodes implements EpochFollower.Nodes {
-        @Override
-        public CompletableFuture<StatusReply> status(int node) {
-            // This index is never reached, so the node does not hash its state.
-            return askOnce(node, id -> Messages.status(context.setup.group(), id, Long.MAX_VALUE, 0))
-                    .thenApply(answer -> ((Answer.StatusAnswer) answer).status());
-        }
-
-        @Override
-        public CompletableFuture<Bytes> epochsAfter(int node, long last) {
-            Bytes question = new ByteWriter(8).u64(last).toBytes();
-            return operation(node, NodeOperations.EPOCHS, question).thenApply(answer -> {
-                answer.failure().orThrow();
-                return answer.payload();
-            });
-        }
-
-        @Override
-        public void unproved(int node, String why) {
-            context.errors.failed(node, ErrorCode.WRONG_CONFIGURATION, why);
-        }
-    }
-
-    // The rest runs on the loop.
-
-    private void pump() {
-        if (!context.isClosed()) {
-            sessions.all().forEach(ClientSession::pump);
-            calls.pump();
-            if (!sessions.isEmpty()) {
-                router.routing().keepConnected();
-            }
-        }
-    }
-
-    private final class ConnectionEvents implements NodeConnection.Events {
-        @Override
-        public void opened(NodeConnection connection) {
-            rejections.remove(connection.node());
-            context.errors.opened(connection.node());
-            if (router.routing().opened(connection.node())) {
-                sessions.all().forEach(session -> session.connectionLost(connection));
-            }
-            pump();
-        }
-
-        @Override
-        public void answered(NodeConnection connection, Answer answer, long named) {
-            if (follower == null) {
-                // In a later epoch these voters may be no quorum.
-                boolean foreign = named != epoch && router.routing().isUnordered(answer);
-                count(connection, foreign ? Objects.requireNonNull(answer.outdated()) : answer);
-                return;
-            }
-            if (named > epoch && epoch() > epoch) {
-                enterNewestEpoch();
-            }
-            follower.named(connection.node(), named);
-            if (answer instanceof Answer.OwnStatement) {
-                accepted(connection, answer);
-            } else if (named > epoch) {
-                // All else is sent again when the epoch is verified.
-                connection.missedEvents |= answer instanceof Answer.SessionEvents;
-            } else if (context.setup.nodes().contains(connection.node())) {
-                answeredByVoter(connection, answer, named == epoch);
-            }
-        }
-
-        @Override
-        public void lost(NodeConnection connection, String code, String message) {
-            connections.remove(connection);
-            if (context.isClosed()) {
-                return;
-            }
-            ErrorCode error = ErrorCode.of(code).orElse(ErrorCode.CONNECTION_LOST);
-            context.errors.failed(connection.node(), error, message);
-            // Each refused connection costs a full node a handshake.
-            ClientSetup.Timeouts timeouts = context.setup.timeouts();
-            long longestPause = error == ErrorCode.BUSY ? timeouts.busyBackoff() : timeouts.longestBackoff();
-            router.routing().lost(connection.node(), longestPause);
-            calls.lost(connection.node(), connection, error, message);
-            reads.lost(connection.node());
-            if (connection.wasOpened()) {
-                sessions.all().forEach(session -> session.connectionLost(connection));
-            }
-            if (error.outcome() == ErrorCode.Outcome.REFUSED && !error.retryable()) {
-                rejections.put(connection.node(), new Rejection(error, message));
-            }
-            endIfRejected();
-            router.pumpLater();
-        }
-    }
-
-    private record Rejection(ErrorCode code, String message) {}
-
-    /** If a quorum rejects this client and the other voters are down, callers get the reason now, not a timeout. */
-    private void endIfRejected() {
-        rejections.keySet().retainAll(context.setup.nodes());
-        int voters = context.setup.nodes().size();
-        if (rejections.size() == voters
-                || (rejections.size() >= voters - context.setup.toleratedFaults() && context.errors.allFailed())) {
-            Rejection first = rejections.values().iterator().next();
-            if (known != null && first.code == ErrorCode.MALFORMED) {
-                endUnlessLimitsChanged(first);
-                return;
-            }
-            boolean revocable = known != null && first.code == ErrorCode.WRONG_IDENTITY;
-            String cause = revocable ? "; if this client's key was revoked, ask an administrator for a new one" : "";
-            endAll(first.code, context.errors.withAdvice(first.message + cause));
-        }
-    }
-
-    /** Answers that are too long for this client may be within the limits of a later epoch. */
-    private void endUnlessLimitsChanged(Rejection why) {
-        if (!router.holds()) {
-            // The same answers would close the connections again, before the members have told their limits.
-            router.hold(true);
-            EpochHistory before = history();
-            Futures.whenDone(refresh.run(), () -> {
-                router.hold(false);
-                if (history() == before) {
-                    endAll(why.code, context.errors.withAdvice(why.message));
-                }
-                pump();
-            });
-        }
-    }
-
-    /** Runs after {@link #known} has grown. */
-    private void enterNewestEpoch() {
-        if (known == null || context.isClosed()) {
-            return;
-        }
-        EpochHistory history = known.history();
-        context.setup = setupIn(context.setup, known, history);
-        context.flow.use(context.setup.limits());
-        if (history.epoch() == epoch) {
-            sessions.all().forEach(ClientSession::useLimits);
-            return;
-        }
-        epoch = history.epoch();
-        reachedEpoch = Math.max(reachedEpoch, epoch - 1);
-        router.epochBegan(history.into(epoch).handover().ready().keySet());
-        context.errors.use(context.setup);
-        rejections.clear();
-        calls.epochBegan();
-        reads.orderAll();
-        sessions.all().forEach(ClientSession::epochBegan);
-        for (NodeConnection connection : connections.all()) {
-            if (history.roster().member(connection.node()).isEmpty()) {
-                connection.drop(ErrorCode.NO_SUCH_NODE.name(), "node " + connection.node() + " is no longer a member");
-            } else if (connection.missedEvents) {
-                connection.drop(ErrorCode.CONNECTION_LOST.name(), "events are missing");
-                router.routing().sentEvents(connection.node());
-            }
-        }
-        pump();
-    }
-
-    private void answeredByVoter(NodeConnection connection, Answer answer, boolean inThisEpoch) {
-        if (!inThisEpoch) {
-            // Under the rule of an earlier epoch, one member or a retired key could make a result.
-            Answer again = answer.outdated();
-            if (again != null) {
-                count(connection, again);
-            }
-            return;
-        }
-        if (answer.refusal() != null && connection.refusedIn < epoch) {
-            // The node may have entered the epoch after the sessions identified themselves.
-            connection.refusedIn = epoch;
-            sessions.all().forEach(ClientSession::identify);
-            router.pumpLater();
-        }
-        count(connection, answer);
-    }
-
-    private void count(GroupConnection connection, Answer answer) {
-        Routing routing = router.routing();
-        if (answer instanceof Answer.OwnStatement) {
-            accepted(connection, answer);
-        } else if (!routing.isUnordered(answer)) {
-            routing.received(connection, answer, this::isAwaited, this::accepted);
-        } else if (reads.answered(connection.node(), (Answer.QueryAnswer) answer)) {
-            served();
-        }
-    }
-
-    private boolean isAwaited(Answer answer) {
-        if (answer instanceof Answer.Named) {
-            return true;
-        }
-        ClientSession session = sessions.find(answer.session());
-        return session != null && session.expects(answer);
-    }
-
-    private void served() {
-        if (follower != null) {
-            follower.served();
-            if (reachedEpoch != epoch) {
-                reachedEpoch = epoch;
-            }
-        }
-    }
-
-    private void accepted(GroupConnection connection, Answer answer) {
-        Answer.Failure refusal = answer.refusal();
-        if (!(answer instanceof Answer.OwnStatement) && (refusal == null || refusal.isBusy())) {
-            served();
-        }
-        if (answer instanceof Answer.Named named) {
-            calls.answered(connection, named.id(), answer);
-        } else {
-            ClientSession session = sessions.find(answer.session());
-            if (session != null) {
-                session.answered(connection, answer);
-            }
-        }
+        core.close();
     }
 }

@@ -6,8 +6,15 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.client.Messages.Answer;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.GroupConnection;
+import io.concordat.client.internal.link.Messages;
+import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.client.internal.reads.IdempotentRequests;
+import io.concordat.client.internal.session.SessionCore;
+import io.concordat.client.internal.session.SessionReceiver;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Receipt;
@@ -31,16 +38,16 @@ import org.jspecify.annotations.Nullable;
 public final class Proofs {
     private static final Duration SESSION = Duration.ofSeconds(60);
 
-    private final ClusterClient client;
+    private final ClientCore client;
     private final ClientContext context;
 
-    private Proofs(ClusterClient client) {
+    private Proofs(ClientCore client) {
         this.client = client;
         this.context = client.context;
     }
 
     public static Proofs through(ClusterClient client) {
-        return new Proofs(client);
+        return new Proofs(client.core);
     }
 
     /**
@@ -91,7 +98,7 @@ public final class Proofs {
     public CompletableFuture<Receipt> submit(Bytes command, Function<Receipt, Receipt.Check> checks, Duration timeout) {
         long deadline = context.deadline(timeout);
         long epoch = client.epoch();
-        ClientSession session = client.startSession(SESSION, ClientSession.Listener.NONE, ClientSession.Use.RECEIPT);
+        SessionCore session = client.sessions.start(SESSION, SessionReceiver.NONE, SessionCore.Use.RECEIPT);
         CompletableFuture<Outcome> sent = session.submit(command, timeout);
         CompletableFuture<Receipt> receipt = sent.thenCompose(outcome -> {
             if (!(outcome instanceof Outcome.Reply)) {

@@ -2,6 +2,8 @@ package io.concordat.client;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.session.SessionCore;
 import io.concordat.config.Limits;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.time.Duration;
@@ -17,14 +19,14 @@ import java.util.function.Supplier;
  */
 @Deprecated
 public final class ServiceContext {
-    private final ClusterClient client;
+    private final ClientCore client;
 
-    private ServiceContext(ClusterClient client) {
+    private ServiceContext(ClientCore client) {
         this.client = client;
     }
 
     public static ServiceContext of(ClusterClient client) {
-        return new ServiceContext(client);
+        return new ServiceContext(client.core);
     }
 
     /** Those of the newest epoch that the client knows. They can change, so do not keep them. */
@@ -65,18 +67,19 @@ public final class ServiceContext {
      * SESSION_UNKNOWN may be submitted to a new one.
      */
     public ClientSession startSession(Duration timeToLive, ClientSession.Listener listener) {
-        return client.startSession(timeToLive, listener, ClientSession.Use.ON_DEMAND);
+        return new ClientSession(
+                client.sessions.start(timeToLive, ClientSession.receiver(listener), SessionCore.Use.ON_DEMAND));
     }
 
     /** Fails with {@link ClientException} if {@code session} is not open within {@code timeout}. */
     public CompletableFuture<ClientSession> awaitOpen(ClientSession session, Duration timeout) {
-        return session.awaitOpen(timeout);
+        return session.core.awaitOpen(session, timeout);
     }
 
     /** As {@link ClientSession#submit}, but ends after {@code inOutage} already if no quorum accepts connections. */
     public CompletableFuture<Outcome> submit(
             ClientSession session, Bytes command, Duration timeout, Duration inOutage) {
-        return session.submit(command, timeout, inOutage);
+        return session.core.submit(command, timeout, inOutage);
     }
 
     /**

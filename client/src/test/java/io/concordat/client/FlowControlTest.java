@@ -69,7 +69,7 @@ class FlowControlTest {
     void endedSessionsFreeTheirRoom() {
         List<ClientSession> sessions = everybodySubmits();
         long answered = nodes.arrived.size();
-        sessions.stream().limit(answered).forEach(s -> s.end(new Outcome.Refused("SESSION_LOST", "over")));
+        sessions.stream().limit(answered).forEach(s -> s.core.end(new Outcome.Refused("SESSION_LOST", "over")));
         world.settle();
         assertThat(nodes.arrived).hasSizeGreaterThan((int) answered);
     }

@@ -11,7 +11,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
 
 /** All loops of a client in one queue of virtual time. Only {@link #run} executes tasks. */
-final class VirtualRuntime implements HostRuntime {
+public final class VirtualRuntime implements HostRuntime {
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::at).thenComparingLong(Task::order));
     private final RandomSource random;
@@ -20,12 +20,12 @@ final class VirtualRuntime implements HostRuntime {
 
     private record Task(long at, long order, Runnable work) {}
 
-    VirtualRuntime(long seed) {
+    public VirtualRuntime(long seed) {
         random = new SeededRandom(seed);
     }
 
     /** Advances the clock by {@code time} and runs everything that becomes due. */
-    void run(Duration time) {
+    public void run(Duration time) {
         long end = now + time.toNanos();
         for (Task next = tasks.peek(); next != null && next.at() <= end; next = tasks.peek()) {
             tasks.remove();

@@ -20,6 +20,8 @@ import io.concordat.bytes.Protobuf;
 import io.concordat.cli.gates.fixture.raft.CleanProtocol;
 import io.concordat.cli.gates.fixture.raft.ImpureProtocol;
 import io.concordat.cli.gates.fixture.storage.Wall;
+import io.concordat.client.ClientSession;
+import io.concordat.client.ClusterClient;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -106,6 +108,17 @@ class ArchitectureTest {
         assertThat(exceptions.beyond(PackageOrder.violations(ours, PackageOrder.TOP_DOWN)))
                 .isEmpty();
         assertThat(exceptions.unused()).isEmpty();
+    }
+
+    @Test
+    void theInternalsOfTheClientDoNotUseItsFacades() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.concordat.client.internal..")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(ClusterClient.class, ClientSession.class)
+                .check(ours);
     }
 
     @Test

@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
  */
 final class PackageOrder {
     static final Map<String, String> TOP_DOWN = Map.of(
+            "client",
+            "change feed core session reads routing link",
             "engine",
             "host restore group replica apply intake idle peers context diagnosis epoch snapshot log execution state",
             "node",

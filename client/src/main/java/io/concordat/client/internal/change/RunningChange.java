@@ -1,0 +1,482 @@
+package io.concordat.client.internal.change;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.Change;
+import io.concordat.change.internal.ChangeRules;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.LocalOverrides;
+import io.concordat.change.internal.NodeOperations;
+import io.concordat.change.internal.NodeReport;
+import io.concordat.change.internal.Proposal;
+import io.concordat.change.internal.Ready;
+import io.concordat.client.ClientException;
+import io.concordat.client.MemberProgress;
+import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.Messages;
+import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.client.internal.link.RequestFailures;
+import io.concordat.client.internal.reads.IdempotentRequests;
+import io.concordat.client.internal.reads.IdempotentRequests.FrameFactory;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One change, from the members' reports until it is in force. Each round begins with new reports, so a round after the
+ * change of another administrator builds on that change. Confined to the client's loop.
+ */
+public final class RunningChange {
+    /** Of cluster time. Statements of an abandoned change are useless afterwards. */
+    private static final long VALID_NANOS = 60_000_000_000L;
+    /** The expiry is computed again after this time. */
+    private static final long TIME_USABLE_NANOS = 20_000_000_000L;
+    /** How long slower members are awaited once a quorum has answered. It doubles while they are needed. */
+    private static final long FIRST_GRACE_NANOS = 250_000_000;
+
+    private static final long PAUSE_NANOS = 100_000_000;
+    private static final long SETTLING_PAUSE_NANOS = 20_000_000;
+
+    /** What an administrator wants. It is asked again in each round. */
+    public interface Edit {
+        /** Null if nothing is to be changed. {@code next} is the present configuration with the next epoch. */
+        @Nullable
+        Configuration apply(Configuration next, Survey survey);
+
+        /** Called when enough members are ready. If it returns false, another round begins and nothing is submitted. */
+        default boolean confirm() {
+            return true;
+        }
+    }
+
+    private final ClientCore client;
+    private final ClientContext context;
+    private final Edit edit;
+    private final long deadline;
+    private final Consumer<MemberProgress> progress;
+    private final CompletableFuture<Configuration> result;
+    /** Each may still be decided, although its command has failed or has not been answered. */
+    private final List<Configuration> submitted = new ArrayList<>();
+
+    private long grace = FIRST_GRACE_NANOS;
+    private long settling = SETTLING_PAUSE_NANOS;
+    private long unreachableSince = Long.MAX_VALUE;
+    private long tickedAt = Long.MIN_VALUE;
+    private long comparedEpoch = -1;
+    private @Nullable Configuration decided;
+    private ClientException lastObstacle = new ClientException(ErrorCode.NO_QUORUM, "no member has answered in time");
+
+    public RunningChange(
+            ClientCore client,
+            Edit edit,
+            long deadline,
+            Consumer<MemberProgress> progress,
+            CompletableFuture<Configuration> result) {
+        this.client = client;
+        this.context = client.context;
+        this.edit = edit;
+        this.deadline = deadline;
+        this.progress = progress;
+        this.result = result;
+    }
+
+    public void start() {
+        Futures.whenDone(
+                result, context.loop.schedule(Math.max(0, deadline - context.now()), () -> fail(lastObstacle))::cancel);
+        round();
+    }
+
+    /** Runs {@code step} with the result of {@code future}. Any failure ends the change. */
+    private <T> void then(CompletableFuture<T> future, Consumer<T> step) {
+        CompletableFuture<?> unused = future.thenAccept(value -> {
+                    if (!result.isDone()) {
+                        step.accept(value);
+                    }
+                })
+                .exceptionally(failure -> {
+                    fail(Futures.cause(failure));
+                    return null;
+                });
+    }
+
+    private void fail(Throwable cause) {
+        Configuration certain = decided == null ? certified() : decided;
+        if (certain != null) {
+            result.completeExceptionally(new ClientException(
+                    ErrorCode.TIMEOUT,
+                    "epoch " + certain.epoch() + " is decided, but the members have not been seen to enter it."
+                            + " Keep all members running: "
+                            + RequestFailures.reason(RequestFailures.of(cause))));
+        } else if (submitted.stream().anyMatch(each -> each.epoch() > client.epoch())) {
+            result.completeExceptionally(new ClientException(
+                    ErrorCode.TIMEOUT,
+                    "the change may still take effect within a minute, and may be repeated: "
+                            + RequestFailures.reason(RequestFailures.of(cause))));
+        } else {
+            result.completeExceptionally(
+                    cause instanceof IllegalArgumentException
+                            ? new ClientException(ErrorCode.USAGE, String.valueOf(cause.getMessage()))
+                            : cause);
+        }
+    }
+
+    private void round() {
+        if (!result.isDone()) {
+            // In epoch 0 a slow member may be one of an old release, which must not be overlooked.
+            long wait = client.epoch() == 0 ? Math.max(grace, 3 * FIRST_GRACE_NANOS) : grace;
+            then(Survey.take(client, wait), this::plan);
+        }
+    }
+
+    private void again(ClientException obstacle) {
+        lastObstacle = obstacle;
+        context.loop.schedule(PAUSE_NANOS, this::round);
+    }
+
+    private void plan(Survey survey) {
+        Configuration won = certified();
+        if (won != null) {
+            decided = won;
+            awaitInForce(won);
+            return;
+        }
+        // The search for the leader must not wait for them a second time.
+        survey.failures().keySet().forEach(node -> client.router.finder.unreachable(node, context.now()));
+        Configuration present;
+        try {
+            present = survey.configuration();
+        } catch (ClientException tooFew) {
+            unreachable(tooFew, survey.failures());
+            return;
+        }
+        if (!Survey.isQuorum(survey.roster(), survey.reports().keySet())) {
+            unreachable(
+                    new ClientException(
+                            Survey.agreedRefusal(survey.failures(), survey.roster(), ErrorCode.NO_QUORUM),
+                            "the present voters have no quorum for the change"
+                                    + Survey.listed(survey.failures(), client.history())),
+                    survey.failures());
+            return;
+        }
+        Configuration next = edit.apply(present.next(), survey);
+        if (next == null) {
+            if (present.epoch() == 0) {
+                result.complete(present);
+            } else {
+                awaitInForce(present);
+            }
+            return;
+        }
+        check(present, next, survey);
+        long expires = survey.reached(NodeReport::clusterNanos) + VALID_NANOS;
+        Proposal proposal = new Proposal(next, expires, ChangeRules.needsAllVoters(present, next));
+        if (!lacks(survey, proposal, survey.reports().keySet(), survey.failures())) {
+            prepare(survey, present, proposal);
+        }
+    }
+
+    private void check(Configuration present, Configuration next, Survey survey) {
+        String violation = ChangeRules.violation(present, next);
+        if (violation != null) {
+            throw new ClientException(ErrorCode.USAGE, violation);
+        }
+        if (isAdmin(present) && !isAdmin(next)) {
+            throw new ClientException(
+                    ErrorCode.USAGE, "an administrator cannot revoke its own key; connect as another administrator");
+        }
+        if (present.epoch() > 0) {
+            return;
+        }
+        for (int node : Survey.numbers(next.roster().members())) {
+            ClientException failure = survey.failures().get(node);
+            if (failure != null && failure.code() == ErrorCode.WRONG_VERSION) {
+                throw new ClientException(
+                        ErrorCode.WRONG_VERSION, "node " + node + ": " + RequestFailures.reason(failure));
+            }
+            NodeReport report = survey.reports().get(node);
+            String difference = report == null ? null : Survey.difference(present, report.configuration());
+            if (difference != null) {
+                throw new ClientException(
+                        ErrorCode.WRONG_CONFIGURATION,
+                        "node " + node + " has " + difference + " than the other nodes. Before the first change, all"
+                                + " must run with the same cluster.toml and the same versions");
+            }
+        }
+    }
+
+    private boolean isAdmin(Configuration configuration) {
+        return configuration.clients().stream()
+                .anyMatch(each -> each.admin() && each.key().equals(context.setup.clientKey()));
+    }
+
+    private void prepare(Survey survey, Configuration present, Proposal proposal) {
+        Roster next = proposal.next().roster();
+        if (next.byzantine() && !present.roster().byzantine() && comparedEpoch != present.epoch()) {
+            compareStates(present, Survey.numbers(next.voters()));
+        } else if (tickedAt == Long.MIN_VALUE || context.now() - tickedAt > TIME_USABLE_NANOS) {
+            tick(survey);
+        } else {
+            collect(survey, proposal);
+        }
+    }
+
+    private void compareStates(Configuration present, List<Integer> voters) {
+        lastObstacle = new ClientException(ErrorCode.NOT_READY, "the states of the members were not compared in time");
+        CompletableFuture<Void> equal = Futures.all(present.groups().stream()
+                .map(group -> StateComparison.of(client, group, voters, deadline))
+                .toList());
+        then(equal.handle((done, failure) -> failure), failure -> {
+            if (failure == null) {
+                comparedEpoch = present.epoch();
+                round();
+            } else if (RequestFailures.isFinal(RequestFailures.of(failure))) {
+                fail(RequestFailures.of(failure));
+            } else {
+                again(RequestFailures.of(failure));
+            }
+        });
+    }
+
+    /** The time of an idle group stands still. Every release can execute the end of a session that does not exist. */
+    private void tick(Survey survey) {
+        // The only one that a node may end while it joins.
+        Bytes session = Bytes.wrap(new byte[16]);
+        long began = context.now();
+        order(id -> Messages.end(context, id, 0, session, context.timeoutMillis(deadline)), failure -> {
+            if (failure == null) {
+                tickedAt = began;
+                // Members that were silent a moment ago are not awaited again.
+                then(survey.again(client, grace), this::plan);
+            } else if (RequestFailures.isFinal(failure)) {
+                fail(failure);
+            } else {
+                again(new ClientException(
+                        ErrorCode.NO_QUORUM,
+                        Advice.with(
+                                "group 0 executes nothing: " + RequestFailures.reason(failure),
+                                LocalOverrides.WAY_OUT)));
+            }
+        });
+    }
+
+    /** Has group 0 execute a bundle. */
+    private void order(FrameFactory bundle, Consumer<@Nullable ClientException> ended) {
+        long by =
+                Math.min(deadline, context.now() + 3 * context.setup.timeouts().attempt());
+        CompletableFuture<Answer> asked = client.ask(new IdempotentRequests.Request(0, by, bundle, true));
+        Futures.whenDone(result, () -> asked.cancel(false));
+        lastObstacle = new ClientException(
+                ErrorCode.NO_QUORUM, Advice.with("group 0 has not answered in time", LocalOverrides.WAY_OUT));
+        then(
+                asked.thenAccept(answer ->
+                                ((Answer.QueryAnswer) answer).failure().orThrow())
+                        .handle((done, failure) -> failure),
+                failure -> ended.accept(failure == null ? null : RequestFailures.of(failure)));
+    }
+
+    private void collect(Survey survey, Proposal proposal) {
+        Bytes question = proposal.encode(new ByteWriter(4_096)).toBytes();
+        CompletableFuture<Poll<Ready>> asked = new Poll<Ready>(
+                        context.loop, survey.reports().keySet())
+                .ask(
+                        node -> client.operation(node, NodeOperations.READY, question)
+                                .thenApply(answer -> ready(node, answer, survey, proposal)),
+                        ready -> ChangeRules.lacking(survey.roster(), proposal, ready.keySet()) == null,
+                        grace);
+        then(asked, poll -> {
+            if (client.epoch() != survey.history().epoch()) {
+                round();
+                return;
+            }
+            SortedMap<Integer, ClientException> failures = new TreeMap<>(poll.failures);
+            // A member that stays would stop in a configuration that it refuses.
+            SortedMap<Integer, ClientException> refusals = new TreeMap<>(failures);
+            refusals.entrySet()
+                    .removeIf(each -> !RequestFailures.isFinal(each.getValue())
+                            || proposal.next().roster().member(each.getKey()).isEmpty());
+            // Only a member itself can try its new address.
+            boolean ofMoved = refusals.keySet().stream()
+                    .anyMatch(node -> FirstMove.moves(survey.configuration(), proposal.next(), node));
+            if (ofMoved || refusals.size() >= survey.roster().oneCorrect()) {
+                throw new ClientException(
+                        refusals.values().iterator().next().code(),
+                        "the change is refused" + Survey.listed(refusals, client.history()));
+            }
+            failures.putAll(survey.failures());
+            if (lacks(survey, proposal, poll.answers.keySet(), failures)) {
+                return;
+            }
+            if (edit.confirm()) {
+                submit(new Change.Decision(proposal, List.copyOf(poll.answers.values())));
+            } else {
+                round();
+            }
+        });
+    }
+
+    private Ready ready(int node, Answer.AdminAnswer answer, Survey survey, Proposal proposal) {
+        if (!answer.failure().none() && answer.epoch() != survey.history().epoch()) {
+            throw new ClientException(ErrorCode.NOT_READY, "it is in epoch " + answer.epoch());
+        }
+        answer.failure().orThrow();
+        try {
+            Ready ready = Ready.decode(new ByteReader(answer.payload()));
+            // One false statement would make the whole command invalid.
+            if (ready.node() != node
+                    || !proposal.signedIn(
+                            ready,
+                            context.setup.cluster(),
+                            survey.roster(),
+                            client.known().verifier())) {
+                throw new ClientException(
+                        ErrorCode.BAD_SIGNATURE, "its statement that it is ready has a wrong signature");
+            }
+            return ready;
+        } catch (MalformedException e) {
+            throw new ClientException(
+                    ErrorCode.MALFORMED, "its statement that it is ready cannot be read: " + e.getMessage());
+        }
+    }
+
+    /** Whether the members in {@code ready} are too few. If so, the change waits for the others or is refused. */
+    private boolean lacks(
+            Survey survey, Proposal proposal, Set<Integer> ready, SortedMap<Integer, ClientException> failures) {
+        Roster present = survey.roster();
+        String lacking = ChangeRules.lacking(present, proposal, ready);
+        if (lacking == null) {
+            return false;
+        }
+        // A learner that is to vote may not have been started yet.
+        Set<Integer> expected = new TreeSet<>(ready);
+        failures.forEach((node, failure) -> {
+            boolean promoted = present.voter(node).isEmpty()
+                    && proposal.next().roster().voter(node).isPresent();
+            if (failure.code() == ErrorCode.NOT_READY || (promoted && !RequestFailures.isFinal(failure))) {
+                expected.add(node);
+                MemberProgress seen = survey.progress(present.member(node).orElseThrow());
+                progress.accept(
+                        new MemberProgress(seen.member(), seen.epoch(), seen.lag(), RequestFailures.reason(failure)));
+            }
+            if (failure.code() == ErrorCode.TIMEOUT) {
+                grace = Math.min(2 * grace, context.setup.timeouts().attempt());
+            }
+        });
+        String message = lacking + Survey.listed(failures, client.history());
+        if (ChangeRules.lacking(present, proposal, expected) == null) {
+            unreachableSince = Long.MAX_VALUE;
+            again(new ClientException(ErrorCode.NOT_READY, message));
+        } else {
+            unreachable(new ClientException(ErrorCode.NO_QUORUM, message), failures);
+        }
+        return true;
+    }
+
+    /**
+     * Members that are needed do not answer. If they refuse connections for a while, they are down. A silent one may be
+     * slow, and has time until the deadline.
+     */
+    private void unreachable(ClientException why, Map<Integer, ClientException> failures) {
+        boolean silent = context.errors.someDialHangs()
+                || failures.values().stream().anyMatch(failure -> failure.code() == ErrorCode.TIMEOUT);
+        unreachableSince = silent ? Long.MAX_VALUE : Math.min(unreachableSince, context.now());
+        boolean lasting = !silent
+                && context.now() - unreachableSince >= context.setup.timeouts().attempt();
+        if (RequestFailures.isFinal(why) || (lasting && submitted.isEmpty())) {
+            fail(why);
+        } else {
+            again(why);
+        }
+    }
+
+    private void submit(Change.Decision decision) {
+        Configuration next = decision.next();
+        Bytes encoded = decision.encode();
+        if (encoded.length() > context.setup.limits().bundleBytes()) {
+            throw new ClientException(
+                    ErrorCode.USAGE,
+                    "the change has " + encoded.length() + " bytes; limits.bundle-bytes is "
+                            + context.setup.limits().bundleBytes());
+        }
+        boolean first = submitted.isEmpty();
+        if (!submitted.contains(next)) {
+            submitted.add(next);
+        }
+        order(id -> Messages.change(context, id, encoded, context.timeoutMillis(deadline)), failure -> {
+            if (failure == null) {
+                decided = next;
+                awaitInForce(next);
+            } else if (first && failure.code() == ErrorCode.MALFORMED) {
+                submitted.clear();
+                fail(failure);
+            } else {
+                // The certificates tell whether this change or another one has ended the epoch.
+                tickedAt = Long.MIN_VALUE;
+                again(failure);
+            }
+        });
+    }
+
+    /** The submitted configuration that has begun an epoch, if one has. */
+    private @Nullable Configuration certified() {
+        EpochHistory history = client.history();
+        for (Configuration next : submitted) {
+            if (next.epoch() <= history.epoch()
+                    && history.into(next.epoch()).handover().configuration().equals(next.digest())) {
+                return next;
+            }
+        }
+        return null;
+    }
+
+    /** Members of the old epoch are needed until a quorum of the new voters has committed an entry in every group. */
+    private void awaitInForce(Configuration configuration) {
+        if (result.isDone()) {
+            return;
+        }
+        EpochHistory history = client.history();
+        Roster roster = history.roster();
+        boolean proved = history.epoch() >= configuration.epoch();
+        // The quorum that answers first need not be the one that has settled.
+        long wait = settling;
+        settling = Math.min(
+                settling + SETTLING_PAUSE_NANOS, context.setup.timeouts().attempt());
+        CompletableFuture<Poll<NodeReport>> asked = new Poll<NodeReport>(context.loop, Survey.numbers(roster.members()))
+                .ask(
+                        node -> Survey.report(client, node),
+                        reports -> client.history() != history || Survey.isQuorum(roster, reports.keySet()),
+                        wait);
+        then(asked, poll -> {
+            List<Integer> settled = poll.answers.values().stream()
+                    .filter(report -> report.settledIn(configuration.epoch())
+                            && configuration.groups().stream()
+                                    .allMatch(group -> report.groups().containsKey(group.id())))
+                    .map(NodeReport::node)
+                    .toList();
+            if (proved && Survey.isQuorum(roster, settled)) {
+                result.complete(configuration);
+                return;
+            }
+            String reason = (settled.isEmpty() ? "no node runs" : "only the nodes " + settled + " run") + " in epoch "
+                    + configuration.epoch() + Survey.listed(poll.failures, client.history());
+            boolean enoughRun = Survey.isQuorum(roster, poll.answers.keySet());
+            lastObstacle = new ClientException(
+                    ErrorCode.NOT_READY, Advice.with(reason, enoughRun ? LocalOverrides.WAY_OUT : ""));
+            context.loop.schedule(SETTLING_PAUSE_NANOS, () -> awaitInForce(configuration));
+        });
+    }
+}

@@ -1,0 +1,200 @@
+package io.concordat.client.internal.feed;
+
+import io.concordat.api.Changes;
+import io.concordat.api.Subscription;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Roster;
+import io.concordat.client.ClientException;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.RequestFailures;
+import io.concordat.client.internal.link.WakeUp;
+import io.concordat.config.internal.FaultModel;
+import io.concordat.error.ErrorCode;
+import io.concordat.feed.internal.FeedPiece;
+import io.concordat.feed.internal.FeedPosition;
+import io.concordat.feed.internal.FeedQuestion;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Follows the changes of a group for one listener. It asks the voters of the newest epoch ({@link FeedSource}), takes
+ * what enough of them vouch for ({@link FeedTally}), and passes that to the listener ({@link FeedDelivery}). Only the
+ * client has the position, so any voter can continue where another has stopped. Confined to the client's loop.
+ */
+public final class RemoteFeed {
+    /** Where one voter's word is enough, the others are asked only after it has sent nothing for so long. */
+    private static final long SOLE_SUPPLIER_NANOS = 100_000_000;
+    /** Every voter is asked at least so often, so that a new epoch or a revoked right is noticed. */
+    private static final long REFRESH_NANOS = FeedQuestion.LONGEST_WAIT.toNanos();
+
+    private static final long NOT_REFUSED = Long.MAX_VALUE;
+
+    private final ClientCore client;
+    private final ClientContext context;
+    private final long afterIndex;
+    private final FeedTally tally;
+    private final FeedDelivery delivery;
+    private final WakeUp wakeUp;
+    private List<FeedSource> sources = List.of();
+    private long epoch = -1;
+    private int quorum;
+    private long suppliedAt;
+    private long refusedSince = NOT_REFUSED;
+
+    private RemoteFeed(ClientCore client, String group, long afterIndex, Changes.Listener listener) {
+        this.client = client;
+        this.context = client.context;
+        this.afterIndex = afterIndex;
+        this.tally = new FeedTally(afterIndex);
+        this.delivery = new FeedDelivery(context, group, listener, this::advance);
+        this.wakeUp = new WakeUp(context.loop, context.clock, this::advance);
+        this.suppliedAt = context.now() - SOLE_SUPPLIER_NANOS;
+    }
+
+    /** Any thread. The subscription ends with the client. */
+    public static Subscription start(ClientCore client, String group, long afterIndex, Changes.Listener listener) {
+        RemoteFeed feed = new RemoteFeed(client, group, afterIndex, Objects.requireNonNull(listener, "listener"));
+        client.services.add(
+                () -> {
+                    feed.delivery.end(null);
+                    return CompletableFuture.completedFuture(null);
+                },
+                feed.delivery.ended());
+        client.context.loop.execute(feed::advance);
+        return feed.delivery;
+    }
+
+    private void advance() {
+        if (!delivery.isOver()) {
+            followEpoch();
+            takeVouched();
+            endIfRefused();
+            endIfIndexIsForeign();
+        }
+        if (delivery.isOver()) {
+            sources.forEach(FeedSource::stop);
+            wakeUp.cancel();
+        } else {
+            sources.forEach(this::askIfDue);
+        }
+        delivery.handOver();
+    }
+
+    private void followEpoch() {
+        long newest = client.epoch();
+        if (newest == epoch) {
+            return;
+        }
+        epoch = newest;
+        List<Integer> voters = context.setup.nodes();
+        boolean byzantine = context.setup.replies().everyMember();
+        if (newest > 0) {
+            // The client itself enters an epoch a moment after it has verified it.
+            Roster roster = client.history().roster(newest);
+            voters = roster.voters().stream().map(ClusterMember::node).toList();
+            byzantine = roster.byzantine();
+        }
+        tally.follow(voters.size(), byzantine ? FaultModel.of(true).tolerated(voters.size()) : 0);
+        quorum = FaultModel.of(byzantine).quorum(voters.size());
+        sources.forEach(FeedSource::stop);
+        sources = voters.stream()
+                .map(node -> new FeedSource(node, client, newest, afterIndex, this::advance))
+                .toList();
+        refusedSince = NOT_REFUSED;
+    }
+
+    private void takeVouched() {
+        long now = context.now();
+        while (delivery.hasRoom()) {
+            FeedPiece piece = tally.next(now);
+            if (piece != null) {
+                suppliedAt = now;
+                delivery.add(piece);
+                continue;
+            }
+            long gap = tally.gap(now).orElse(-1);
+            if (gap < 0) {
+                wakeUp.by(tally.patienceEndsAt());
+                return;
+            }
+            delivery.gap(gap);
+        }
+        tally.listenerIsBehind();
+    }
+
+    /**
+     * A refusal needs f+1 voters, like everything else. It ends the subscription at once if too few others remain to
+     * serve it, and otherwise when those have failed to for a while.
+     */
+    private void endIfRefused() {
+        List<FeedSource> refusing =
+                sources.stream().filter(source -> source.refusal() != null).toList();
+        boolean served = sources.stream().filter(FeedSource::serves).count() >= tally.vouchers();
+        if (served || refusing.size() < tally.vouchers()) {
+            refusedSince = NOT_REFUSED;
+        } else {
+            refusedSince = Math.min(refusedSince, context.now());
+            if (sources.size() - refusing.size() < tally.vouchers()
+                    || context.now() - refusedSince >= FeedTally.PATIENCE_NANOS) {
+                delivery.end(refusal(refusing));
+            }
+        }
+        if (!served && client.followsEpochs()) {
+            // All voters that this client knows may have been replaced.
+            client.follower().waiting();
+        }
+    }
+
+    /**
+     * A committed entry is in the log of a correct voter of every quorum. So an index that a quorum lacks comes from
+     * another history, and waiting for it would silently skip all changes up to that index.
+     */
+    private void endIfIndexIsForeign() {
+        if (sources.stream().filter(FeedSource::lacksFirstIndex).count() >= quorum) {
+            delivery.end(new ClientException(
+                    ErrorCode.USAGE,
+                    "the group has never reached index " + afterIndex + ". If the cluster was restored or created"
+                            + " again since that index was stored, load the state again and listen after its index"));
+        }
+    }
+
+    /** With the reason that most of them give. */
+    private static ClientException refusal(List<FeedSource> refusing) {
+        ErrorCode commonest = refusing.stream()
+                .map(RemoteFeed::code)
+                .max(Comparator.comparingLong(code ->
+                        refusing.stream().filter(each -> code(each) == code).count()))
+                .orElseThrow();
+        return new ClientException(
+                commonest,
+                refusing.stream()
+                        .map(each -> "node " + each.node + ": "
+                                + RequestFailures.reason(Objects.requireNonNull(each.refusal())))
+                        .collect(Collectors.joining("; ", "the members refuse to send changes (", ")")));
+    }
+
+    private static ErrorCode code(FeedSource refusing) {
+        return Objects.requireNonNull(refusing.refusal()).code();
+    }
+
+    private void askIfDue(FeedSource source) {
+        int node = source.node;
+        long due = source.askedAt() + REFRESH_NANOS;
+        if (!tally.holdsPiecesOf(node) && !tally.isLackingAt(node)) {
+            // Where voters may lie, all are asked at once: otherwise one of them could set the pace.
+            boolean needed = tally.vouchers() > 1 || node == tally.supplier();
+            due = needed ? context.now() : Math.min(due, suppliedAt + SOLE_SUPPLIER_NANOS);
+        }
+        due = Math.max(due, source.freeAt());
+        if (due > context.now()) {
+            wakeUp.by(due);
+        } else {
+            FeedPosition from = tally.wantedOf(node);
+            source.ask(from, page -> tally.received(node, from, page));
+        }
+    }
+}

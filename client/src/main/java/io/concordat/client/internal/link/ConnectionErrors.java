@@ -1,0 +1,141 @@
+package io.concordat.client.internal.link;
+
+import io.concordat.change.internal.MemberNames;
+import io.concordat.client.ClientSetup;
+import io.concordat.client.internal.KnownEpochs;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
+import io.concordat.runtime.HostRuntime.Clock;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Why nodes could not be reached lately, so that a timeout can name its cause. Confined to the client's loop. */
+public final class ConnectionErrors {
+    /** A client that needs a node dials it again within this time, so older errors explain nothing. */
+    private static final long RECENT_NANOS = 5_000_000_000L;
+
+    private static final int LONGEST_MESSAGE = 300;
+
+    private final Clock clock;
+    private final @Nullable KnownEpochs known;
+    private List<Integer> voters = List.of();
+    private int witnesses;
+    private @Nullable Long dialTimedOutAt;
+    private boolean everOpened;
+    private int tolerated;
+    private final SortedMap<Integer, Failure> last = new TreeMap<>();
+
+    private record Failure(ErrorCode code, String message, long at) {}
+
+    /** {@code known} is null for a client that stays in epoch 0. */
+    ConnectionErrors(ClientSetup setup, @Nullable KnownEpochs known) {
+        this.clock = setup.runtime().clock();
+        this.known = known;
+        use(setup);
+    }
+
+    /** Only the voters of the present epoch count. */
+    public void use(ClientSetup setup) {
+        voters = setup.nodes();
+        witnesses = setup.replies().matchingReplies(voters.size());
+        tolerated = Setups.toleratedFaults(setup);
+        last.keySet().retainAll(voters);
+    }
+
+    void dialTimedOut() {
+        dialTimedOutAt = clock.monotonicNanos();
+    }
+
+    /** Whether a node has lately neither opened nor refused a connection. It may only be slow. */
+    public boolean someDialHangs() {
+        return dialTimedOutAt != null && clock.monotonicNanos() - dialTimedOutAt <= RECENT_NANOS;
+    }
+
+    /** Whether no voter could be reached lately. */
+    public boolean allFailed() {
+        return recent().size() == voters.size();
+    }
+
+    /** Whether the first handshakes take too long. On a busy host, a new JVM needs seconds for them. */
+    boolean startsSlowly() {
+        return !everOpened && dialTimedOutAt != null;
+    }
+
+    public void opened(int node) {
+        everOpened = true;
+        last.remove(node);
+    }
+
+    public void failed(int node, ErrorCode code, String message) {
+        if (!voters.contains(node)) {
+            return;
+        }
+        Failure before = recent().get(node);
+        // A node with too many clients also cuts handshakes short. That must not hide the limit that it has named.
+        if (before == null || before.code != ErrorCode.BUSY || code != ErrorCode.CONNECTION_LOST) {
+            String shown = message.substring(0, Math.min(LONGEST_MESSAGE, message.length()));
+            last.put(node, new Failure(code, shown, clock.monotonicNanos()));
+        }
+    }
+
+    /** Whether a correct node has refused a connection because of a limit. */
+    public boolean busy() {
+        return recent().values().stream()
+                        .filter(failure -> failure.code == ErrorCode.BUSY)
+                        .count()
+                >= witnesses;
+    }
+
+    /** Whether so many nodes have failed since {@code moment} that the others are no quorum. */
+    public boolean noQuorumSince(long moment) {
+        return recent().values().stream()
+                        .filter(failure -> failure.code != ErrorCode.BUSY && failure.at - moment >= 0)
+                        .count()
+                > tolerated;
+    }
+
+    /** {@code message}, followed by the last error of each node. */
+    public String explain(String message) {
+        StringBuilder text = new StringBuilder(message);
+        recent().forEach((node, failure) -> text.append("; node ")
+                .append(MemberNames.shown(known == null ? null : known.history(), node))
+                .append(": ")
+                .append(failure.message));
+        return withAdvice(text.toString());
+    }
+
+    public String withAdvice(String message) {
+        if (allRefusedWith(ErrorCode.WRONG_CLUSTER)) {
+            return Advice.with(
+                    message,
+                    "Use the directory of the cluster that runs at these addresses;"
+                            + " after a restore or a recovery it has a new cluster.toml.");
+        }
+        if (allRefusedWith(ErrorCode.WRONG_CONFIGURATION) || allRefusedWith(ErrorCode.WRONG_VERSION)) {
+            return message; // these are the members, and they have said what differs
+        }
+        return known != null && allFailed() && !busy()
+                ? message + "; if all these members have been replaced, copy the file epochs of a present one to the"
+                        + " directory of cluster.toml; if they run at other addresses, list those in"
+                        + " addresses.toml there"
+                : message;
+    }
+
+    private boolean allRefusedWith(ErrorCode code) {
+        Set<ErrorCode> answers = recent().values().stream()
+                .map(Failure::code)
+                .filter(each -> each != ErrorCode.CONNECTION_LOST)
+                .collect(Collectors.toSet());
+        return answers.equals(Set.of(code));
+    }
+
+    private SortedMap<Integer, Failure> recent() {
+        long now = clock.monotonicNanos();
+        last.values().removeIf(failure -> now - failure.at > RECENT_NANOS);
+        return last;
+    }
+}

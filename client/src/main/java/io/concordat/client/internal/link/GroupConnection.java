@@ -1,0 +1,24 @@
+package io.concordat.client.internal.link;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.transport.Frame;
+
+/** Where a request is sent, and where its answer comes from: one node, or all voters of a PBFT group. */
+public interface GroupConnection {
+    /** The {@link #node} of a connection to all voters. */
+    int ALL_MEMBERS = 0;
+
+    int node();
+
+    boolean open();
+
+    void send(Frame frame);
+
+    /** Sends commands of {@code session}, numbered from {@code first}. */
+    default void sendCommands(Frame frame, Bytes session, long first) {
+        send(frame);
+    }
+
+    /** Closes the connection. Frames that still arrive are ignored. */
+    void drop(String code, String message);
+}

@@ -1,0 +1,132 @@
+package io.concordat.client.internal.link;
+
+import io.concordat.bytes.MalformedException;
+import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.error.ErrorCode;
+import io.concordat.transport.Frame;
+import io.concordat.transport.Transport.ClientDialer;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection to a node. Answers are decoded on the I/O thread and handled on the loop; all else is confined to the
+ * loop.
+ */
+public final class NodeConnection implements GroupConnection, ClientDialer.Listener {
+    /** The heap that one decoded answer, result or event takes in addition to its bytes. */
+    private static final int OVERHEAD = 64;
+
+    /** Bytes of decoded answers that wait for the loop. */
+    private final AtomicLong waiting = new AtomicLong();
+
+    private volatile boolean rejected;
+    private final int node;
+    private final ClientContext context;
+    private final Events events;
+    private ClientDialer.@Nullable Link link;
+    private boolean ended;
+
+    /** Events of an epoch that was not verified yet have been discarded. Only a new connection brings them again. */
+    public boolean missedEvents;
+    /** The newest epoch in which the node has refused something. At its first refusal, it has dropped all routes. */
+    public long refusedIn;
+
+    /** What happens on a connection. Called on the loop. */
+    public interface Events {
+        void opened(NodeConnection connection);
+
+        /** {@code epoch}: the one in which the node says that it has given the answer. */
+        void answered(NodeConnection connection, Answer answer, long epoch);
+
+        /** Called at most once for a connection, also if it never opened. */
+        void lost(NodeConnection connection, String code, String message);
+    }
+
+    NodeConnection(int node, ClientContext context, Events events) {
+        this.node = node;
+        this.context = context;
+        this.events = events;
+    }
+
+    @Override
+    public int node() {
+        return node;
+    }
+
+    @Override
+    public boolean open() {
+        return link != null && !ended;
+    }
+
+    public boolean wasOpened() {
+        return link != null;
+    }
+
+    @Override
+    public void send(Frame frame) {
+        ClientDialer.Link standing = link;
+        if (standing != null && !ended) {
+            standing.send(frame);
+        }
+    }
+
+    @Override
+    public void drop(String code, String message) {
+        if (ended) {
+            return;
+        }
+        ended = true;
+        if (link != null) {
+            link.close();
+        }
+        events.lost(this, code, message);
+    }
+
+    @Override
+    public void opened(ClientDialer.Link opened) {
+        context.loop.execute(() -> {
+            link = opened;
+            if (ended) {
+                opened.close();
+            } else {
+                events.opened(this);
+            }
+        });
+    }
+
+    @Override
+    public void received(Frame frame) {
+        if (rejected) {
+            return;
+        }
+        Messages.Received received;
+        try {
+            received = Answer.decode(frame, context.setup.limits());
+        } catch (MalformedException e) {
+            reject(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
+            return;
+        }
+        long weight = frame.length() + (long) OVERHEAD * received.answer().parts();
+        if (waiting.getAndAdd(weight) > 4L * context.setup.limits().connectionOutboundBytes()) {
+            reject(ErrorCode.CONNECTION_LOST, "node " + node + " sends more than this client can process");
+            return;
+        }
+        context.loop.executeHereWhenIdle(() -> {
+            waiting.addAndGet(-weight);
+            if (!ended) {
+                events.answered(this, received.answer(), received.epoch());
+            }
+        });
+    }
+
+    /** On the I/O thread. Later frames are not even decoded. */
+    private void reject(ErrorCode code, String message) {
+        rejected = true;
+        context.loop.execute(() -> drop(code.name(), message));
+    }
+
+    @Override
+    public void closed(String code, String message) {
+        context.loop.execute(() -> drop(code, message));
+    }
+}

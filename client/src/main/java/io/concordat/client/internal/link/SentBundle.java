@@ -1,0 +1,42 @@
+package io.concordat.client.internal.link;
+
+import io.concordat.batch.Bundle;
+
+/**
+ * A bundle that was sent over one connection. From {@code giveUpAt} on, its answer is not awaited any longer.
+ *
+ * @param begun whether some of its results have arrived
+ */
+public record SentBundle(GroupConnection connection, Bundle bundle, long sentAt, long giveUpAt, boolean begun) {
+    /** How long the rest of an answer may take before the commands are sent again. */
+    private static final long REST_NANOS = 20_000_000;
+
+    public long first() {
+        return bundle.firstNumber();
+    }
+
+    public int count() {
+        return bundle.count();
+    }
+
+    /** Its part of the bytes in flight. */
+    int bytes() {
+        return bundle.encoded().length();
+    }
+
+    public boolean covers(long number) {
+        return first() <= number && number <= bundle.lastNumber();
+    }
+
+    /**
+     * Part of the bundle was answered. The rest follows in the next frame. Or it was not executed, because the
+     * session's stored replies have reached their bound; then sending it again acknowledges them.
+     */
+    public SentBundle restSoon(long now) {
+        return new SentBundle(connection, bundle, sentAt, Math.min(giveUpAt, now + REST_NANOS), true);
+    }
+
+    public SentBundle awaitedAtMost(long nanos) {
+        return new SentBundle(connection, bundle, sentAt, Math.min(giveUpAt, sentAt + nanos), begun);
+    }
+}

@@ -1,0 +1,206 @@
+package io.concordat.client.internal.reads;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.client.ClientSetup;
+import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.GroupConnection;
+import io.concordat.client.internal.link.Messages;
+import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.client.internal.link.NodeConnections;
+import io.concordat.client.internal.link.WakeUp;
+import io.concordat.client.internal.reads.IdempotentRequests.Request;
+import io.concordat.client.internal.routing.Router;
+import io.concordat.config.internal.FaultModel;
+import io.concordat.error.ErrorCode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first attempt of a read under PBFT: every voter answers from its state, and equal answers of a quorum are the
+ * result (OSDI'99 §5.1). docs/understand/pbft.md explains why that is linearizable. A read without such a quorum is
+ * passed on to {@link IdempotentRequests}, which orders it in the log and reports all failures. Confined to the
+ * client's loop.
+ */
+public final class UnorderedReads {
+    /** One read in this time is ordered. Only batches advance cluster time, which a query may depend on. */
+    private static final long ORDERED_EVERY_NANOS = 1_000_000_000;
+    /** The least time that the last voters get after the others. */
+    private static final long GRACE_NANOS = 5_000_000;
+
+    private final ClientContext context;
+    private final Router router;
+    private final NodeConnections connections;
+    private final IdempotentRequests ordered;
+    private final WakeUp wakeUp;
+    private final Map<Long, Read> open = new LinkedHashMap<>();
+    /** Voters that were late, lost or unable to answer. They are asked, but not waited for until they answer again. */
+    private final SortedSet<Integer> absent = new TreeSet<>();
+
+    /** How long to wait for the answers of a quorum. It follows the network, the load and the queries. */
+    private long patience;
+
+    private long orderAt = Long.MIN_VALUE; // a monotonic clock may be negative
+    private long probeAt = Long.MIN_VALUE;
+
+    private static final class Read {
+        final Request request;
+        final CompletableFuture<Answer> result;
+        final ReadTally tally;
+        final long sentAt;
+        long giveUpAt;
+
+        Read(Request request, CompletableFuture<Answer> result, ReadTally tally, long sentAt) {
+            this.request = request;
+            this.result = result;
+            this.tally = tally;
+            this.sentAt = sentAt;
+        }
+    }
+
+    public UnorderedReads(
+            ClientContext context, Router router, NodeConnections connections, IdempotentRequests ordered) {
+        this.context = context;
+        this.router = router;
+        this.connections = connections;
+        this.ordered = ordered;
+        this.wakeUp = new WakeUp(context.loop, context.clock, this::giveUpLate);
+        this.patience = context.setup.timeouts().alone();
+    }
+
+    /** {@code request}: the same read for {@link IdempotentRequests}. */
+    public void ask(Bytes query, Request request, CompletableFuture<Answer> result) {
+        ClientSetup setup = context.setup;
+        long now = context.now();
+        if (!setup.replies().everyMember() || context.isClosed() || ordered.isFull()) {
+            ordered.ask(request, result);
+            return;
+        }
+        GroupConnection voters = router.toGroup();
+        if (voters == null || now >= orderAt) {
+            orderAt = now + ORDERED_EVERY_NANOS;
+            ordered.ask(request, result);
+            return;
+        }
+        ReadTally tally = new ReadTally(
+                setup.nodes(), FaultModel.BYZANTINE.quorum(setup.nodes().size()));
+        setup.nodes().stream().filter(node -> !connections.isOpen(node)).forEach(tally::refused);
+        if (tally.canAgreeWithout(absent)) {
+            Read read = new Read(request, result, tally, now);
+            // Half of the caller's time is left for the ordered read.
+            read.giveUpAt = now + Math.min(patience, (request.deadline() - now) / 2);
+            open.put(send(voters, query, request), read);
+            ordered.reserve();
+            wakeUp.by(read.giveUpAt);
+            return;
+        }
+        if (now >= probeAt) {
+            // Its answers only show which voters are back.
+            probeAt = now + setup.timeouts().suspicion();
+            send(voters, query, request);
+        }
+        ordered.ask(request, result);
+    }
+
+    private long send(GroupConnection voters, Bytes query, Request request) {
+        long id = ordered.nextId();
+        voters.send(Messages.unordered(context.setup.group(), id, query, context.timeoutMillis(request.deadline())));
+        return id;
+    }
+
+    /** Takes the answer of a voter of the client's epoch. Returns whether it has completed a read. */
+    public boolean answered(int voter, Answer.QueryAnswer answer) {
+        boolean served = answer.failure().none();
+        if (served) {
+            absent.remove(voter);
+        } else if (answer.failure().error() == ErrorCode.NOT_LEADER) {
+            // It recovers, runs without TLS, or is of an older release.
+            absent.add(voter);
+        }
+        Read read = open.get(answer.id());
+        if (read == null) {
+            return false;
+        }
+        boolean heardBefore = read.tally.heardQuorum();
+        if (!served) {
+            read.tally.refused(voter);
+        }
+        boolean agreed = served && read.tally.answered(voter, answer.bytes());
+        if (!heardBefore && read.tally.heardQuorum()) {
+            long took = context.now() - read.sentAt;
+            bePatientFor(2 * took);
+            // A Byzantine voter must not decide how long a read takes whose other answers differ.
+            read.giveUpAt = Math.min(read.giveUpAt, context.now() + Math.max(GRACE_NANOS, took));
+        }
+        if (agreed) {
+            remove(answer.id());
+            context.deliver(() -> read.result.complete(answer));
+        } else if (read.tally.canAgreeWithout(absent)) {
+            wakeUp.by(read.giveUpAt);
+        } else {
+            order(answer.id());
+        }
+        return agreed;
+    }
+
+    private void bePatientFor(long nanos) {
+        ClientSetup.Timeouts timeouts = context.setup.timeouts();
+        patience = Math.max(timeouts.alone(), Math.min(nanos, timeouts.attempt()));
+    }
+
+    /** The connection to {@code voter} has ended. */
+    public void lost(int voter) {
+        open.values().forEach(read -> read.tally.refused(voter));
+        orderHopeless();
+    }
+
+    private void giveUpLate() {
+        long now = context.now();
+        for (Map.Entry<Long, Read> each : List.copyOf(open.entrySet())) {
+            Read read = each.getValue();
+            if (read.giveUpAt <= now) {
+                absent.addAll(read.tally.missing());
+                if (!read.tally.heardQuorum()) {
+                    bePatientFor(2 * (now - read.sentAt));
+                }
+                order(each.getKey());
+            }
+        }
+        orderHopeless();
+        open.values().forEach(read -> wakeUp.by(read.giveUpAt));
+    }
+
+    private void orderHopeless() {
+        open.entrySet().stream()
+                .filter(each -> !each.getValue().tally.canAgreeWithout(absent))
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(this::order);
+    }
+
+    /** The epoch has ended, or the client closes. Answers of different epochs never count together. */
+    public void orderAll() {
+        List.copyOf(open.keySet()).forEach(this::order);
+        absent.clear();
+        wakeUp.cancel();
+    }
+
+    private void order(long id) {
+        Read read = remove(id);
+        if (read != null && !read.result.isDone()) {
+            ordered.ask(read.request, read.result);
+        }
+    }
+
+    private @Nullable Read remove(long id) {
+        Read read = open.remove(id);
+        if (read != null) {
+            ordered.release();
+        }
+        return read;
+    }
+}

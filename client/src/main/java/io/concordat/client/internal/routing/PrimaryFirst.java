@@ -1,0 +1,138 @@
+package io.concordat.client.internal.routing;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.link.GroupConnection;
+import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.client.internal.link.WakeUp;
+import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.transport.Frame;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Sends commands to the primary alone, and to all members when it is lost, refuses or does not answer in time
+ * (OSDI'99 §4.1). The primary is the member that f+1 members name, so that one Byzantine member cannot attract all
+ * commands. Confined to the client's loop.
+ */
+final class PrimaryFirst {
+    private static final int BYTES_PER_TIMEOUT = 128 << 10;
+
+    final int equal;
+    private final long timeout;
+    private final Clock clock;
+    final Supplier<Collection<GroupConnection>> members;
+    private final WakeUp wakeUp;
+    private final SortedMap<Integer, Integer> primaryNamedBy = new TreeMap<>();
+    private final Map<Sending, Withheld> withheld = new LinkedHashMap<>();
+
+    private record Sending(Bytes session, long first) {}
+
+    /** A bundle that only {@code primary} has received so far. */
+    private record Withheld(Frame frame, int primary, long until) {}
+
+    /**
+     * @param equal how many members must send the same answer, or name the same primary
+     * @param timeout how long to wait for the primary alone, nanoseconds
+     * @param members all connections, open or not
+     */
+    PrimaryFirst(int equal, long timeout, Loop loop, Clock clock, Supplier<Collection<GroupConnection>> members) {
+        this.equal = equal;
+        this.timeout = timeout;
+        this.clock = clock;
+        this.members = members;
+        this.wakeUp = new WakeUp(loop, clock, this::checkDeadlines);
+    }
+
+    void send(Frame frame, Bytes session, long first) {
+        Optional<GroupConnection> primary = primary();
+        if (primary.isEmpty()) {
+            toAllBut(0, frame);
+            return;
+        }
+        primary.get().send(frame);
+        long until = clock.monotonicNanos() + timeout + transferNanos(frame);
+        withheld.put(
+                new Sending(session, first), new Withheld(frame, primary.get().node(), until));
+        wakeUp.by(until);
+    }
+
+    /** The time for the bytes of this bundle and those before it. Sending them to all would only add to it. */
+    private long transferNanos(Frame frame) {
+        long bytes = frame.length();
+        for (Withheld kept : withheld.values()) {
+            bytes += kept.frame().length();
+        }
+        return Math.min(4, bytes / BYTES_PER_TIMEOUT) * timeout;
+    }
+
+    /** One member's answer names its primary. A refusal by the primary makes the bundle go to all members. */
+    void received(int member, Answer.Results results) {
+        primaryNamedBy.put(member, results.failure().leader());
+        if (!results.failure().none()) {
+            sendToOthers((sending, kept) -> kept.primary() == member
+                    && sending.first() == results.first()
+                    && sending.session().equals(results.session()));
+        }
+    }
+
+    /** The commands have their results, so the other members need not receive them. */
+    void decided(Answer.Results results) {
+        if (results.failure().none()) {
+            withheld.keySet()
+                    .removeIf(sending -> sending.session().equals(results.session())
+                            && sending.first() >= results.first()
+                            && sending.first() - results.first()
+                                    < results.outcomes().size());
+        }
+    }
+
+    void lost(int member) {
+        primaryNamedBy.remove(member);
+        sendToOthers((sending, kept) -> kept.primary() == member);
+    }
+
+    void discardWithheld() {
+        withheld.clear();
+    }
+
+    private void checkDeadlines() {
+        long now = clock.monotonicNanos();
+        if (sendToOthers((sending, kept) -> kept.until() <= now)) {
+            // The primary is used again when enough members name it in later answers.
+            primaryNamedBy.clear();
+        }
+        withheld.values().forEach(kept -> wakeUp.by(kept.until()));
+    }
+
+    private boolean sendToOthers(BiPredicate<Sending, Withheld> which) {
+        List<Withheld> due = new ArrayList<>();
+        withheld.entrySet().removeIf(e -> which.test(e.getKey(), e.getValue()) && due.add(e.getValue()));
+        due.forEach(kept -> toAllBut(kept.primary(), kept.frame()));
+        return !due.isEmpty();
+    }
+
+    void toAllBut(int node, Frame frame) {
+        Predicate<GroupConnection> others = member -> member.open() && member.node() != node;
+        members.get().stream().filter(others).forEach(member -> member.send(frame));
+    }
+
+    private Optional<GroupConnection> primary() {
+        return members.get().stream()
+                .filter(member -> member.open() && votes(member.node()) >= equal)
+                .findFirst();
+    }
+
+    private long votes(int node) {
+        return primaryNamedBy.values().stream().filter(leader -> leader == node).count();
+    }
+}

@@ -1,0 +1,84 @@
+package io.concordat.client.internal.routing;
+
+import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.GroupConnection;
+import io.concordat.client.internal.link.NodeConnections;
+import io.concordat.client.internal.link.WakeUp;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives sessions and requests their connection to the group, by the {@link Routing} of the present epoch. Confined to
+ * the client's loop.
+ */
+public final class Router {
+    /** Outlasts the epochs. Under PBFT it only supplies the pauses after failures. */
+    public final LeaderFinder finder;
+
+    private final ClientContext context;
+    private final NodeConnections connections;
+    private final @Nullable EpochFollower follower;
+    private final WakeUp pump;
+    private Routing routing;
+    private boolean holds;
+
+    /** @param pump makes the client send what waits */
+    public Router(ClientContext context, NodeConnections connections, @Nullable EpochFollower follower, WakeUp pump) {
+        this.context = context;
+        this.connections = connections;
+        this.follower = follower;
+        this.pump = pump;
+        this.finder = new LeaderFinder(context.setup.nodes(), context.setup.timeouts(), context.random.split());
+        this.routing = ofPresentEpoch();
+    }
+
+    private Routing ofPresentEpoch() {
+        return switch (context.setup.replies()) {
+            case LEADER -> new LeaderRouting(context, connections, finder);
+            case MATCHING -> new QuorumRouting(context, connections, pump);
+        };
+    }
+
+    public Routing routing() {
+        return routing;
+    }
+
+    /**
+     * Answers of the old epoch are discarded with its routing, so they never count with new ones.
+     *
+     * @param ready the members that took part in the change
+     */
+    public void epochBegan(Set<Integer> ready) {
+        routing.stop();
+        routing = ofPresentEpoch();
+        finder.restart(context.setup.nodes(), ready, context.now());
+    }
+
+    /** The connection to the leader or to all voters. Null while there is none; the client is pumped when there is. */
+    public @Nullable GroupConnection toGroup() {
+        if (holds) {
+            return null;
+        }
+        if (follower != null) {
+            follower.waiting();
+        }
+        if (context.now() < finder.readyAt()) {
+            pump.by(finder.readyAt());
+            return null;
+        }
+        return routing.connection();
+    }
+
+    /** While requests are held, {@link #toGroup} gives no connection. */
+    public void hold(boolean held) {
+        holds = held;
+    }
+
+    public boolean holds() {
+        return holds;
+    }
+
+    public void pumpLater() {
+        pump.by(Math.max(context.now(), finder.readyAt()));
+    }
+}

@@ -1,0 +1,48 @@
+package io.concordat.client.internal.routing;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.link.GroupConnection;
+import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.transport.Frame;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the requests of one epoch go, and which answers count. Each protocol has its own rule. Confined to the client's
+ * loop.
+ */
+public interface Routing {
+    /** The connection for a request to the group, or null while it is being dialled. */
+    @Nullable
+    GroupConnection connection();
+
+    /** Dials what idle sessions need to receive their events. */
+    void keepConnected();
+
+    /** Returns whether the sessions must identify themselves on the new connection to {@code node}. */
+    boolean opened(int node);
+
+    /** The connection to {@code node} has ended. It is dialled again within about {@code longestPause}. */
+    void lost(int node, long longestPause);
+
+    /** {@code node} has sent events of sessions in this epoch. */
+    void sentEvents(int node);
+
+    /** A linearizable read. {@code node} is 0, or the node that is asked to answer from its own state. */
+    Frame query(long id, Bytes query, int node, int timeoutMillis);
+
+    /** Whether {@code answer} belongs to {@code UnorderedReads}, which has a stricter rule than {@link #received}. */
+    boolean isUnordered(Answer answer);
+
+    /**
+     * Takes a voter's answer of this epoch, and passes what counts from now on to {@code accept}.
+     *
+     * @param awaited whether an answer is worth keeping until other voters confirm it
+     */
+    void received(
+            GroupConnection from, Answer answer, Predicate<Answer> awaited, BiConsumer<GroupConnection, Answer> accept);
+
+    /** The epoch has ended, and the sessions send their bundles again. */
+    void stop();
+}

@@ -1,0 +1,396 @@
+package io.concordat.client.internal.session;
+
+import io.concordat.api.Outcome;
+import io.concordat.batch.Bundle;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.config.Limits;
+import io.concordat.error.ErrorCode;
+import io.concordat.runtime.Invariant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands of one session: first those that were sent and have numbers, then those that wait.
+ *
+ * <p>A number stays bound to its command, unless it is proved that no bundle with it was executed; then the number is
+ * used again. A command that may have been executed is sent until its result is known, even after its caller got {@link
+ * Outcome.Unknown}, because the following numbers depend on it. Confined to the loop.
+ */
+final class CommandWindow {
+    /** Counted for each command besides its bytes, so that empty commands are bounded too. */
+    static final int OVERHEAD = 64;
+
+    private Limits limits;
+    private final AtomicLong held;
+    private final ArrayDeque<PendingCommand> queue = new ArrayDeque<>();
+    /** Bundles to repeat unchanged, by their first number. */
+    private final NavigableMap<Long, Bundle> unanswered = new TreeMap<>();
+
+    private @Nullable PendingCommand[] ring = new PendingCommand[64];
+    private long base = 1;
+    private long next = 1;
+    private long sendAt = 1;
+    private long earliestDeadline = Long.MAX_VALUE;
+
+    /**
+     * The commands of one bundle, numbered from {@code first}.
+     *
+     * @param deadline when the last caller stops waiting. Never, if one has: the command may have been executed, and
+     *     the following numbers need its result
+     * @param unanswered the bundle to repeat; null if a new one must be signed
+     */
+    record Sending(long first, List<Bytes> commands, long deadline, @Nullable Bundle unanswered) {}
+
+    /** {@code held} counts the bytes of all commands that are stored here. */
+    CommandWindow(Limits limits, AtomicLong held) {
+        this.limits = limits;
+        this.held = held;
+    }
+
+    static boolean fits(Bytes command, Limits limits) {
+        return command.length() <= limits.bundleBytes() - 4;
+    }
+
+    static Outcome tooLong(Bytes command, Limits limits) {
+        return new Outcome.Refused(
+                ErrorCode.MALFORMED.name(),
+                "a command of " + command.length() + " bytes does not fit a bundle; limits.bundle-bytes is "
+                        + limits.bundleBytes());
+    }
+
+    /** The limits of a new epoch. */
+    void use(Limits other) {
+        limits = other;
+    }
+
+    /** Whether the next command was never sent and fits no bundle. The commands after it wait too. */
+    boolean waitsForHigherLimit() {
+        PendingCommand command = sendAt < next ? null : firstQueued();
+        return command != null && !fits(command.bytes, limits);
+    }
+
+    /** Whether the next command has a number, and fits no bundle since the limit was lowered. */
+    boolean cannotRepeat() {
+        return sendAt < next && !fits(at(sendAt).bytes, limits);
+    }
+
+    /** Refuses the waiting commands that fit no bundle, and returns them. */
+    List<PendingCommand> refuseTooLong() {
+        List<PendingCommand> decided = new ArrayList<>();
+        queue.stream()
+                .filter(command -> !fits(command.bytes, limits))
+                .forEach(command -> command.decide(tooLong(command.bytes, limits), decided));
+        return decided;
+    }
+
+    void enqueue(PendingCommand command) {
+        queue.addLast(command);
+        earliestDeadline = Math.min(earliestDeadline, command.deadline);
+    }
+
+    /** All results up to this number have arrived. */
+    long acknowledged() {
+        return base - 1;
+    }
+
+    boolean isEmpty() {
+        return base == next && firstQueued() == null;
+    }
+
+    boolean hasUnsent() {
+        return sendAt < next || !queue.isEmpty();
+    }
+
+    /** At or before the earliest deadline of an undecided command. */
+    long earliestDeadline() {
+        return earliestDeadline;
+    }
+
+    boolean resolved(long first, int count) {
+        for (long number = Math.max(first, base); number < Math.min(first + count, next); number++) {
+            if (!at(number).resolved) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The next bundle: first commands to repeat, then new ones. Null when there are none. */
+    @Nullable
+    Sending nextSending() {
+        long first = sendAt;
+        int size = 0;
+        long deadline = Long.MIN_VALUE;
+        List<Bytes> commands = new ArrayList<>();
+        Bundle again = unanswered.get(first);
+        Long following = unanswered.higherKey(first);
+        long end = again != null ? first + again.count() : following != null ? following : Long.MAX_VALUE;
+        while (commands.size() < limits.bundleCommands() && sendAt < end) {
+            PendingCommand command = sendAt < next ? at(sendAt) : firstQueued();
+            if (command == null || size + 4 + command.bytes.length() > limits.bundleBytes()) {
+                break;
+            }
+            if (sendAt == next) {
+                queue.removeFirst();
+                number(command);
+            }
+            command.uncertainSends++;
+            deadline = Math.max(deadline, command.decided == null ? command.deadline : Long.MAX_VALUE);
+            sendAt++;
+            size += 4 + command.bytes.length();
+            commands.add(command.bytes);
+        }
+        boolean same = again != null && again.count() == commands.size();
+        return commands.isEmpty() ? null : new Sending(first, commands, deadline, same ? again : null);
+    }
+
+    /**
+     * No result of {@code bundle} has arrived, but a member may still hold it and would recognize a copy. It would
+     * order a bundle with more commands or newer acknowledgements as well.
+     */
+    void repeatUnchanged(Bundle bundle) {
+        if (bundle.firstNumber() >= base) {
+            unanswered.put(bundle.firstNumber(), bundle);
+        }
+    }
+
+    /** The group was not ready for the bundle that begins with {@code first}. It may need newer acknowledgements. */
+    void signAnew(long first) {
+        unanswered.remove(first);
+    }
+
+    /** Stores results. Returns the commands whose callers must be notified. Repeated results have no effect. */
+    List<PendingCommand> resolve(long first, List<Outcome> outcomes) throws MalformedException {
+        if (first + outcomes.size() > next) {
+            throw new MalformedException("results up to number " + (first + outcomes.size() - 1)
+                    + ", sent were numbers up to " + (next - 1));
+        }
+        List<PendingCommand> decided = new ArrayList<>(outcomes.size());
+        for (int i = 0; i < outcomes.size(); i++) {
+            long number = first + i;
+            if (number >= base && !at(number).resolved) {
+                PendingCommand command = at(number);
+                command.resolved = true;
+                command.decide(outcomes.get(i), decided);
+            }
+        }
+        while (base < next && at(base).resolved) {
+            release(at(base));
+            ring[slot(base)] = null;
+            base++;
+        }
+        sendAt = Math.max(sendAt, base);
+        while (!unanswered.isEmpty() && unanswered.firstKey() < base) {
+            unanswered.pollFirstEntry();
+        }
+        return decided;
+    }
+
+    /** One bundle with these commands was certainly not executed. */
+    void nothingHappened(long first, int count) {
+        for (long number = Math.max(first, base); number < Math.min(first + count, next); number++) {
+            PendingCommand command = at(number);
+            command.uncertainSends = Math.max(0, command.uncertainSends - 1);
+        }
+    }
+
+    /** Continues with the first number without a result. Nothing may be in flight. */
+    void goBack() {
+        while (next > base && !at(next - 1).resolved && at(next - 1).uncertainSends == 0) {
+            next--;
+            queue.addFirst(at(next));
+            ring[slot(next)] = null;
+        }
+        // These numbers may get other commands.
+        unanswered.values().removeIf(bundle -> bundle.lastNumber() >= next);
+        sendAt = base;
+    }
+
+    /**
+     * Decides the commands whose deadline has passed, and returns them: {@code refused} if never sent, else unknown.
+     * The latter are still sent.
+     */
+    List<PendingCommand> expire(long now, Outcome.Refused refused, Outcome.Unknown unknown) {
+        List<PendingCommand> decided = new ArrayList<>();
+        earliestDeadline = Long.MAX_VALUE;
+        for (long number = base; number < next; number++) {
+            expire(at(number), now, unknown, decided);
+        }
+        for (PendingCommand command : queue) {
+            expire(command, now, refused, decided);
+        }
+        queue.removeIf(this::isDecided);
+        return decided;
+    }
+
+    private void expire(PendingCommand command, long now, Outcome outcome, List<PendingCommand> decided) {
+        if (command.decided == null && command.deadline > now) {
+            earliestDeadline = Math.min(earliestDeadline, command.deadline);
+        } else {
+            command.decide(outcome, decided);
+        }
+    }
+
+    /** The session has ended: commands that were never sent are refused, the others are unknown. Returns them. */
+    List<PendingCommand> abandon(Outcome.Refused refused) {
+        List<PendingCommand> decided = new ArrayList<>();
+        for (; base < next; base++) {
+            PendingCommand command = at(base);
+            Outcome unknown = new Outcome.Unknown(refused.code() + ": " + refused.message());
+            command.decide(command.uncertainSends == 0 ? refused : unknown, decided);
+            release(command);
+            ring[slot(base)] = null;
+        }
+        sendAt = base;
+        unanswered.clear();
+        for (PendingCommand command = queue.pollFirst(); command != null; command = queue.pollFirst()) {
+            command.decide(refused, decided);
+            release(command);
+        }
+        earliestDeadline = Long.MAX_VALUE;
+        return decided;
+    }
+
+    /** The first waiting command whose caller still waits. */
+    private @Nullable PendingCommand firstQueued() {
+        PendingCommand command = queue.peekFirst();
+        while (command != null && isDecided(command)) {
+            queue.removeFirst();
+            command = queue.peekFirst();
+        }
+        return command;
+    }
+
+    private boolean isDecided(PendingCommand command) {
+        if (command.decided == null && !command.isDone()) {
+            return false;
+        }
+        release(command);
+        return true;
+    }
+
+    private void number(PendingCommand command) {
+        if (next - base == ring.length) {
+            grow();
+        }
+        ring[slot(next)] = command;
+        next++;
+    }
+
+    private void grow() {
+        @Nullable PendingCommand[] larger = new PendingCommand[ring.length * 2];
+        for (long number = base; number < next; number++) {
+            larger[(int) (number & (larger.length - 1))] = ring[slot(number)];
+        }
+        ring = larger;
+    }
+
+    private PendingCommand at(long number) {
+        PendingCommand command = ring[slot(number)];
+        if (command == null) {
+            throw new Invariant.Violation("number " + number + " is outside the window " + base + ".." + next);
+        }
+        return command;
+    }
+
+    private int slot(long number) {
+        return (int) (number & (ring.length - 1));
+    }
+
+    private void release(PendingCommand command) {
+        held.addAndGet(-(command.bytes.length() + OVERHEAD));
+    }
+
+    /**
+     * One submitted command. Future, queue node and state are one object, because there are hundreds of thousands a
+     * second. All fields but {@link #older} are confined to the loop once the command has left its {@link Submissions}.
+     */
+    static final class PendingCommand extends CompletableFuture<Outcome> {
+        final Bytes bytes;
+        long deadline;
+
+        /** The command that was pushed before this one, while both are in {@link Submissions}. */
+        @Nullable
+        PendingCommand older;
+
+        /** How many bundles with this command may have been executed. */
+        int uncertainSends;
+
+        /** The outcome for the caller, once decided. */
+        @Nullable
+        Outcome decided;
+
+        /** Whether the result has arrived. */
+        boolean resolved;
+
+        PendingCommand(Bytes bytes, long deadline) {
+            this.bytes = bytes;
+            this.deadline = deadline;
+        }
+
+        /** Sets the outcome, unless it was set before, and adds this command to {@code now}. */
+        void decide(Outcome outcome, List<PendingCommand> now) {
+            if (decided == null) {
+                decided = outcome;
+                now.add(this);
+            }
+        }
+
+        /** Completes the future. This runs the caller's code, so never call it on a loop. */
+        void notifyCaller() {
+            Outcome outcome = decided;
+            if (outcome != null) {
+                complete(outcome);
+            }
+        }
+    }
+
+    /**
+     * Passes commands from any thread to the loop: an intrusive stack (Treiber 1986) that the loop takes as a whole and
+     * reverses. The push that finds it empty must wake the loop.
+     */
+    static final class Submissions {
+        private final AtomicReference<@Nullable PendingCommand> newest = new AtomicReference<>();
+
+        boolean push(PendingCommand command) {
+            while (true) {
+                PendingCommand head = newest.get();
+                command.older = head;
+                if (newest.compareAndSet(head, command)) {
+                    return head == null;
+                }
+            }
+        }
+
+        boolean isEmpty() {
+            return newest.get() == null;
+        }
+
+        /** Passes on all commands, oldest first. */
+        void drain(Consumer<PendingCommand> to) {
+            PendingCommand command = newest.getAndSet(null);
+            PendingCommand oldest = null;
+            while (command != null) {
+                PendingCommand older = command.older;
+                command.older = oldest;
+                oldest = command;
+                command = older;
+            }
+            while (oldest != null) {
+                PendingCommand next = oldest.older;
+                oldest.older = null;
+                to.accept(oldest);
+                oldest = next;
+            }
+        }
+    }
+}

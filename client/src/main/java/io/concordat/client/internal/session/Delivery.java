@@ -1,0 +1,198 @@
+package io.concordat.client.internal.session;
+
+import io.concordat.client.internal.session.CommandWindow.PendingCommand;
+import io.concordat.client.internal.session.CommandWindow.Submissions;
+import io.concordat.runtime.HostRuntime.Loop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes the futures of one reply frame in one task. Commands that the callbacks submit in the meantime are held
+ * back and become one bundle, except in {@link #deliverLast}. When a callback blocks, further tasks complete the rest.
+ * Confined to the loop, except {@link #isHere} and {@link #sendsHere}.
+ */
+final class Delivery {
+    /** The longest time for which a callback holds back other commands and results. */
+    private static final long TICK_NANOS = 2_000_000;
+    /** A frame that takes more ticks has slow callbacks. */
+    private static final int SLOW_TICKS = 25;
+
+    private final Loop loop;
+    private final Executor callbacks;
+    private final Submissions submissions;
+    private final Pump pump;
+    private final List<Run> runs = new ArrayList<>();
+    private final AtomicInteger underWay = new AtomicInteger();
+    /** Futures of {@link #deliverLast} that wait for a thread. */
+    private final AtomicInteger lastUntaken = new AtomicInteger();
+    /** The thread that runs callbacks now. It sends their commands at the end, so they need not wake the loop. */
+    private volatile @Nullable Thread deliverer;
+
+    private volatile @Nullable Thread sendsNext;
+
+    private boolean ticking;
+
+    /** Takes submitted commands and sends what may be sent; runs on the loop. */
+    interface Pump {
+        /** {@code all}: include the commands of callbacks that still run. */
+        void pump(boolean all);
+    }
+
+    Delivery(Loop loop, Executor callbacks, Submissions submissions, Pump pump) {
+        this.loop = loop;
+        this.callbacks = callbacks;
+        this.submissions = submissions;
+        this.pump = pump;
+    }
+
+    boolean isUnderWay() {
+        return underWay.get() != 0;
+    }
+
+    /** Whether the current thread runs a callback. Its commands are taken when the callbacks have returned. */
+    boolean isHere() {
+        return Thread.currentThread() == deliverer && isUnderWay();
+    }
+
+    /** Whether each future has a thread that completes it, so that the loop's timers are no longer needed. */
+    boolean isHandedOver() {
+        return lastUntaken.get() == 0 && runs.stream().allMatch(Run::allTaken);
+    }
+
+    void deliver(List<PendingCommand> decided) {
+        if (decided.isEmpty()) {
+            return;
+        }
+        Run run = new Run(decided);
+        runs.removeIf(Run::isOver);
+        runs.add(run);
+        underWay.incrementAndGet();
+        tickLater();
+        run.addTasks(1);
+    }
+
+    /**
+     * For a session that has nothing else outstanding. Its next command has no others to wait for, so nothing is held
+     * back, and no timer wakes the loop.
+     */
+    void deliverLast(List<PendingCommand> decided) {
+        if (decided.size() != 1 || isUnderWay()) {
+            deliver(decided);
+            return;
+        }
+        PendingCommand only = decided.get(0);
+        lastUntaken.incrementAndGet();
+        callbacks.execute(() -> {
+            lastUntaken.decrementAndGet();
+            sendsNext = Thread.currentThread();
+            try {
+                only.notifyCaller();
+            } finally {
+                sendsNext = null;
+            }
+        });
+    }
+
+    /** Whether the current thread runs the callback of {@link #deliverLast}, and asks for the first time. */
+    boolean sendsHere() {
+        boolean here = Thread.currentThread() == sendsNext;
+        if (here) {
+            sendsNext = null;
+        }
+        return here;
+    }
+
+    private void tickLater() {
+        if (!ticking) {
+            ticking = true;
+            loop.schedule(TICK_NANOS, this::tick);
+        }
+    }
+
+    private void tick() {
+        ticking = false;
+        runs.removeIf(Run::isOver);
+        if (!runs.isEmpty()) {
+            runs.forEach(Run::watch);
+            tickLater();
+            pump.pump(true);
+        }
+    }
+
+    /** The futures of one frame. Each task takes the next one until none is left. */
+    private final class Run {
+        private final List<PendingCommand> commands;
+        private final AtomicInteger next = new AtomicInteger();
+        private final AtomicInteger started = new AtomicInteger();
+        private final AtomicBoolean over = new AtomicBoolean();
+        private int tasks;
+        private int ticks;
+        private int takenAtLastTick = -1;
+
+        Run(List<PendingCommand> commands) {
+            this.commands = commands;
+        }
+
+        boolean allTaken() {
+            return next.get() >= commands.size();
+        }
+
+        boolean isOver() {
+            return over.get();
+        }
+
+        void addTasks(int count) {
+            tasks += count;
+            for (int i = 0; i < count; i++) {
+                callbacks.execute(this::complete);
+            }
+        }
+
+        void watch() {
+            int taken = next.get();
+            boolean slow = ++ticks > SLOW_TICKS;
+            if (taken >= commands.size()) {
+                if (slow) {
+                    end();
+                }
+            } else if (started.get() == tasks) {
+                // While a task waits for a thread, further ones would only wait behind it.
+                boolean blocked = taken == takenAtLastTick;
+                takenAtLastTick = taken;
+                if (blocked || slow) {
+                    addTasks(blocked ? Math.min(tasks, commands.size() - taken) : 1);
+                }
+            }
+        }
+
+        private void complete() {
+            started.incrementAndGet();
+            deliverer = Thread.currentThread();
+            boolean interrupted = false;
+            try {
+                for (int i = next.getAndIncrement(); i < commands.size(); i = next.getAndIncrement()) {
+                    // An interrupt that one callback leaves behind is not meant for the next.
+                    interrupted |= Thread.interrupted();
+                    commands.get(i).notifyCaller();
+                }
+            } finally {
+                deliverer = null;
+                if (end() && !submissions.isEmpty()) {
+                    loop.executeHereWhenIdle(() -> pump.pump(false));
+                }
+                if (interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+
+        /** Stops holding back commands. Returns whether it was the last run that did so. */
+        private boolean end() {
+            return over.compareAndSet(false, true) && underWay.decrementAndGet() == 0;
+        }
+    }
+}

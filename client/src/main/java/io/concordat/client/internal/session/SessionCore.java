@@ -1,0 +1,721 @@
+package io.concordat.client.internal.session;
+
+import io.concordat.api.Outcome;
+import io.concordat.batch.Bundle;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.client.ClientException;
+import io.concordat.client.internal.Durations;
+import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.FlowControl;
+import io.concordat.client.internal.link.GroupConnection;
+import io.concordat.client.internal.link.Messages;
+import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.client.internal.link.SentBundle;
+import io.concordat.client.internal.link.WakeUp;
+import io.concordat.client.internal.routing.Router;
+import io.concordat.client.internal.session.CommandWindow.PendingCommand;
+import io.concordat.client.internal.session.CommandWindow.Submissions;
+import io.concordat.config.Limits;
+import io.concordat.error.ErrorCode;
+import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.transport.Frame;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Numbers the commands of one session, sends them in bundles, and repeats them until each has its result.
+ *
+ * <p>{@code ClientSession} is its facade, and documents the methods of the same names. Any thread may call the methods
+ * up to {@link #abandon}. The others run on the client's loop.
+ */
+public final class SessionCore {
+    private static final long ACKNOWLEDGE_NANOS = 20_000_000;
+    /** An acknowledgement deletes the receipt, which the owner of a session may still want to fetch. */
+    private static final long RECEIPT_NANOS = 5_000_000_000L;
+
+    /** The rate at which a PBFT group is expected to agree on commands at least. */
+    private static final long SLOWEST_BYTES_PER_SECOND = 128 << 10;
+
+    /** Who uses a session. */
+    public enum Use {
+        /** A caller that has waited for it to open. */
+        EXPLICIT,
+        /** Callers that submit while it opens, and start another one after SESSION_UNKNOWN. */
+        ON_DEMAND,
+        /** One command, whose reply is not acknowledged so that its receipt stays available. */
+        RECEIPT
+    }
+
+    /** @param openBy until when the session tries to open, unless a command waits longer */
+    record Terms(long timeToLive, long openBy, SessionReceiver receiver, Use use) {}
+
+    private final ClientContext context;
+    private final Router router;
+    private final LimitsRefresh refresh;
+    private final SessionTable table;
+    private final Use use;
+    private final EventInbox events;
+    private final Submissions submissions = new Submissions();
+    private final Delivery delivery;
+    private final AtomicLong held = new AtomicLong();
+    private final CommandWindow window;
+    final SessionControl control;
+    private final List<SentBundle> inFlight = new ArrayList<>();
+    private final BundlePipeline pipeline = new BundlePipeline();
+    /** Timed out, but an answer may still arrive. */
+    private final List<SentBundle> overdue = new ArrayList<>();
+
+    private final WakeUp wakeUp;
+    private final FlowControl flow;
+    /** Stands for this session in the queue of {@link #flow}. */
+    private final Runnable turn = this::pump;
+
+    private long bytesInFlight;
+    private boolean goBack;
+    private boolean checksLimits;
+    private int failures;
+    private @Nullable Long missingSince;
+    private final SessionBackoff backoff;
+    /** The last request to retry later, unless something has succeeded since. */
+    private Answer.@Nullable Failure lastRefusal;
+    /** Whether the session must register at a new leader at once, to receive its events. */
+    volatile boolean awaitsEvents;
+    /** Another client may take the session over, so it outlives this one. */
+    private volatile boolean handedOver;
+
+    private volatile Outcome.@Nullable Refused ended;
+    /** Null until the session is started. */
+    public volatile @Nullable Bytes id;
+
+    SessionCore(ClientContext context, Router router, LimitsRefresh refresh, SessionTable table, Terms terms) {
+        this.context = context;
+        this.router = router;
+        this.refresh = refresh;
+        this.table = table;
+        this.use = terms.use();
+        SessionReceiver receiver = terms.receiver();
+        this.awaitsEvents = !receiver.equals(SessionReceiver.NONE);
+        this.events = new EventInbox(receiver.event(), receiver.lost(), context::deliver);
+        this.delivery = new Delivery(context.loop, context::deliver, submissions, this::pump);
+        this.window = new CommandWindow(context.setup.limits(), held);
+        this.flow = context.flow;
+        this.backoff = new SessionBackoff(context);
+        this.wakeUp = new WakeUp(context.loop, context.clock, this::tick);
+        this.control = new SessionControl(context, router.finder, terms.timeToLive(), terms.openBy());
+    }
+
+    public Bytes id() {
+        Bytes known = id;
+        if (known == null) {
+            throw new IllegalStateException("the session is not open yet");
+        }
+        return known;
+    }
+
+    public Bytes nonce() {
+        handedOver = true;
+        return control.nonce;
+    }
+
+    public Duration timeToLive() {
+        return Duration.ofNanos(control.timeToLive);
+    }
+
+    public boolean usable() {
+        return ended == null && !control.closing;
+    }
+
+    public CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
+        int size = command.length() + CommandWindow.OVERHEAD;
+        Limits limits = context.setup.limits();
+        if (!CommandWindow.fits(command, limits) && (!refresh.mayChangeLimits() || size > limits.pendingBytes())) {
+            return CompletableFuture.completedFuture(CommandWindow.tooLong(command, limits));
+        }
+        if (control.closing) {
+            return refused(ErrorCode.SESSION_UNKNOWN, "the session was closed");
+        }
+        if (held.addAndGet(size) > limits.pendingBytes()) {
+            held.addAndGet(-size);
+            return refused(ErrorCode.BUSY, "this session has too many bytes waiting; see limits.pending-bytes");
+        }
+        PendingCommand pending = new PendingCommand(command, context.deadline(timeout));
+        if (submissions.push(pending) && !delivery.isHere()) {
+            if (delivery.sendsHere()) {
+                // The callback may hold locks of its own. No task of the loop runs a user's code, so none needs them.
+                context.loop.executeHereWhenIdle(this::pump);
+            } else {
+                context.loop.execute(this::pump);
+            }
+        }
+        return pending;
+    }
+
+    /** As above, but ends after {@code inOutage} already if no quorum accepts connections. */
+    public CompletableFuture<Outcome> submit(Bytes command, Duration timeout, Duration inOutage) {
+        long began = context.now();
+        CompletableFuture<Outcome> outcome = submit(command, timeout);
+        if (inOutage.compareTo(timeout) < 0 && outcome instanceof PendingCommand pending) {
+            Loop.Timer timer = context.loop.schedule(Durations.nanos(inOutage), () -> {
+                if (ended == null && context.errors.noQuorumSince(began)) {
+                    pending.deadline = context.now();
+                    expire(pending.deadline);
+                    pump();
+                }
+            });
+            Futures.whenDone(outcome, timer::cancel);
+        }
+        return outcome;
+    }
+
+    public CompletableFuture<Void> close(Duration timeout) {
+        control.closing = true;
+        long deadline = context.deadline(timeout);
+        context.loop.execute(() -> {
+            control.closeBy(deadline);
+            if (ended != null) {
+                context.deliver(() -> control.closed.complete(null));
+            } else {
+                pump();
+            }
+        });
+        return control.closed.copy();
+    }
+
+    /** A session whose caller has stopped waiting would renew itself for ever, so it is closed. */
+    public <T> CompletableFuture<T> whenOpen(T result) {
+        CompletableFuture<T> open = control.opened.thenApply(nothing -> result);
+        CompletableFuture<?> unused = open.whenComplete((taken, failure) -> {
+            if (taken == null) {
+                abandon();
+            }
+        });
+        return open;
+    }
+
+    /** Unlike {@link #whenOpen}, this leaves the session to its other callers after a failure. */
+    public <T> CompletableFuture<T> awaitOpen(T result, Duration timeout) {
+        CompletableFuture<T> open = control.opened.thenApplyAsync(nothing -> result, context::deliver);
+        // The session tries a little longer, so that the timer below names the reason.
+        long until = context.deadline(timeout) + context.setup.timeouts().attempt();
+        context.loop.execute(() -> control.keepOpeningUntil(until));
+        Loop.Timer timer = context.loop.schedule(Durations.nanos(timeout), () -> {
+            Outcome.Refused why = refusal(ErrorCode.NO_QUORUM, "no answer in time");
+            context.deliver(() ->
+                    open.completeExceptionally(new ClientException(ErrorCode.valueOf(why.code()), why.message())));
+        });
+        Futures.whenDone(open, timer::cancel);
+        return open;
+    }
+
+    /** The session may not have identified itself since a change of the leader or of a connection. Any thread. */
+    void beginAwaitingEvents() {
+        if (!awaitsEvents) {
+            awaitsEvents = true;
+            context.loop.execute(() -> {
+                identify();
+                pump();
+            });
+        }
+    }
+
+    /** No caller has this session. One that was taken over stays in the group for its other clients. */
+    public void abandon() {
+        context.loop.execute(() -> {
+            if (!leave(giveUpAt())) {
+                end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the client has abandoned the session"));
+            }
+        });
+    }
+
+    private static CompletableFuture<Outcome> refused(ErrorCode code, String message) {
+        return CompletableFuture.completedFuture(new Outcome.Refused(code.name(), message));
+    }
+
+    // The rest runs on the client's loop.
+
+    /** The client closes. Returns whether this session ends with it. */
+    public boolean leave(long deadline) {
+        if (!control.closing && (handedOver || control.resumes)) {
+            return false;
+        }
+        control.closeIsOptional |= !control.closing;
+        control.closing = true;
+        control.closeBy(deadline);
+        pump();
+        return true;
+    }
+
+    public boolean hasEnded() {
+        return ended != null;
+    }
+
+    /** Whether all results have been passed to the executor for callbacks. */
+    public boolean hasDelivered() {
+        return delivery.isHandedOver();
+    }
+
+    private void enqueue(PendingCommand command) {
+        window.enqueue(command);
+        control.keepOpeningUntil(command.deadline);
+    }
+
+    /** Whether the answer may contain something that this session does not have yet. */
+    public boolean expects(Answer answer) {
+        return !(answer instanceof Answer.SessionEvents more)
+                || events.misses(more.first() + more.events().size() - 1);
+    }
+
+    /** Returns the session's id. {@code resumes}: another client may have opened this session before. */
+    Bytes start(Bytes nonce, boolean resumes) {
+        Bytes chosen = Bundle.sessionId(context.setup.clientKey(), nonce);
+        id = chosen;
+        control.start(context.identity(chosen), nonce, resumes);
+        return chosen;
+    }
+
+    /** Sends all that may be sent now. */
+    public void pump() {
+        Outcome.Refused end = ended;
+        // CLOSE must not overtake a command that was submitted before it.
+        if (!delivery.isUnderWay() || end != null || control.closing) {
+            submissions.drain(this::enqueue);
+        }
+        if (end != null) {
+            delivery.deliver(window.abandon(end));
+            return;
+        }
+        if (control.closing && !control.announced && window.isEmpty()) {
+            end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session was closed"));
+            return;
+        }
+        bytesInFlight = flow.answered(bytesInFlight, inFlight);
+        if (goBack && inFlight.isEmpty()) {
+            goBack = false;
+            window.goBack();
+        }
+        if (backoff.isOver()) {
+            sendWhatIsDue();
+        }
+        if (window.cannotRepeat()) {
+            // Later numbers need its result, which only the same command can fetch.
+            end(new Outcome.Refused(
+                    ErrorCode.SESSION_UNKNOWN.name(),
+                    "a command that was sent no longer fits a bundle; limits.bundle-bytes is now "
+                            + context.setup.limits().bundleBytes()));
+            return;
+        }
+        if (!checksLimits && window.waitsForHigherLimit()) {
+            checkLimits();
+        }
+        rearm();
+    }
+
+    /** The cluster may have raised the limit since this client has last heard from it. */
+    private void checkLimits() {
+        checksLimits = true;
+        Futures.whenDone(refresh.run(), () -> {
+            checksLimits = false;
+            window.use(context.setup.limits());
+            delivery.deliver(window.refuseTooLong());
+            pump();
+        });
+    }
+
+    private void pump(boolean all) {
+        if (all) {
+            submissions.drain(this::enqueue);
+        }
+        pump();
+    }
+
+    private void sendWhatIsDue() {
+        boolean commands =
+                control.isOpen && !goBack && pipeline.hasRoom(inFlight.size(), context.now()) && window.hasUnsent();
+        Bundle due = control.due(window, use == Use.RECEIPT ? 0 : window.acknowledged(), events.acknowledged());
+        if (!commands && due == null) {
+            return;
+        }
+        GroupConnection leader = router.toGroup();
+        if (leader == null) {
+            return;
+        }
+        if (due != null) {
+            boolean optional = due.kind() == Bundle.Kind.CLOSE && control.closeIsOptional;
+            leader.send(optional ? Messages.optionalClose(context.setup.group(), due) : frame(due, giveUpAt()));
+            control.sent(leader, due.kind());
+        }
+        while (commands && pipeline.hasRoom(inFlight.size(), context.now()) && flow.admits(turn)) {
+            CommandWindow.Sending next = window.nextSending();
+            if (next == null) {
+                break;
+            }
+            Bundle bundle = next.unanswered() != null ? next.unanswered() : sign(next);
+            int bytes = bundle.encoded().length();
+            bytesInFlight += bytes;
+            long giveUpAt = giveUpAt() + patience();
+            inFlight.add(new SentBundle(leader, bundle, context.now(), giveUpAt, false));
+            flow.sent(bytes);
+            pipeline.sent(context.now());
+            leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt)), id(), next.first());
+        }
+    }
+
+    private Bundle sign(CommandWindow.Sending next) {
+        control.acknowledged();
+        return Bundle.commands(
+                context.identity(id()),
+                next.first(),
+                next.commands(),
+                window.acknowledged(),
+                events.acknowledged(),
+                context::sign);
+    }
+
+    /**
+     * Under PBFT all members hold a late bundle, and replace a primary that does not order it. A copy would only fill
+     * the links, so large bundles get more time.
+     */
+    private long patience() {
+        long longest = context.setup.replies().everyMember()
+                ? 3 * context.setup.timeouts().attempt()
+                : 0;
+        return Math.min(longest, bytesInFlight / SLOWEST_BYTES_PER_SECOND * 1_000_000_000L);
+    }
+
+    private Frame frame(Bundle bundle, long deadline) {
+        return Messages.bundle(context.setup.group(), bundle, context.timeoutMillis(deadline));
+    }
+
+    private long giveUpAt() {
+        return context.now() + context.setup.timeouts().attempt();
+    }
+
+    public void answered(GroupConnection from, Answer answer) {
+        boolean receipts = use != Use.ON_DEMAND && context.setup.replies().everyMember();
+        control.received(storedBytes(answer), receipts ? RECEIPT_NANOS : ACKNOWLEDGE_NANOS);
+        try {
+            if (answer instanceof Answer.Results results) {
+                answered(from, results);
+            } else if (answer instanceof Answer.Control reply) {
+                answered(from, reply);
+            } else if (answer instanceof Answer.SessionEvents more
+                    && !events.accept(more.first(), more.events())
+                    && from.node() != GroupConnection.ALL_MEMBERS) {
+                // Earlier events are missing. The node sends them again after the session reconnects.
+                from.drop(ErrorCode.CONNECTION_LOST.name(), "events are missing");
+            }
+        } catch (MalformedException e) {
+            from.drop(ErrorCode.MALFORMED.name(), String.valueOf(e.getMessage()));
+        }
+        pump();
+    }
+
+    /** About what the group stores until the answer is acknowledged. */
+    private static long storedBytes(Answer answer) {
+        long bytes = 0;
+        if (answer instanceof Answer.Results results) {
+            for (Outcome outcome : results.outcomes()) {
+                bytes += CommandWindow.OVERHEAD
+                        + (outcome instanceof Outcome.Reply reply
+                                ? reply.bytes().length()
+                                : 0);
+            }
+        } else if (answer instanceof Answer.SessionEvents more) {
+            for (Bytes event : more.events()) {
+                bytes += Answer.MIN_EVENT_COST + event.length();
+            }
+        }
+        return bytes;
+    }
+
+    private void answered(GroupConnection from, Answer.Results results) throws MalformedException {
+        if (results.failure().none()) {
+            boolean newest = false;
+            for (SentBundle sent : inFlight) {
+                if (sent.connection() == from && sent.covers(results.first())) {
+                    newest = true;
+                    if (!sent.begun()) {
+                        pipeline.answeredAfter(context.now() - sent.sentAt());
+                    }
+                }
+            }
+            List<PendingCommand> decided = window.resolve(results.first(), results.outcomes());
+            inFlight.removeIf(sent -> window.resolved(sent.first(), sent.count()));
+            overdue.removeIf(sent -> window.resolved(sent.first(), sent.count()));
+            inFlight.replaceAll(sent ->
+                    sent.connection() == from && sent.covers(results.first()) ? sent.restSoon(context.now()) : sent);
+            missingSince = null;
+            succeeded(from, newest);
+            if (window.isEmpty()) {
+                delivery.deliverLast(decided);
+            } else {
+                delivery.deliver(decided);
+            }
+            return;
+        }
+        for (SentBundle sent : inFlight) {
+            if (sent.connection() == from && sent.first() == results.first()) {
+                giveUp(sent);
+                ErrorCode code = results.failure().error();
+                // Under PBFT every member accepts bundles, so one bundle may be in the log twice. An answer from the
+                // second log entry says nothing about the first.
+                boolean once = from.node() != GroupConnection.ALL_MEMBERS;
+                if (results.failure().nothingHappened()
+                        || (once && results.failure().isFinal())) {
+                    window.nothingHappened(sent.first(), certainCount(sent));
+                }
+                if (code == ErrorCode.BUSY || code == ErrorCode.GAP) {
+                    window.signAnew(sent.first());
+                }
+                failed(from, results.failure(), code);
+                if (code == ErrorCode.GAP && sent.first() <= window.acknowledged() + 1) {
+                    answeredCommandsAreMissing();
+                }
+                return;
+            }
+        }
+    }
+
+    /**
+     * The group lacks commands that it has answered, so its directories were replaced by older copies. They cannot be
+     * sent again. A late answer to an earlier bundle looks the same, but does not repeat for long.
+     */
+    private void answeredCommandsAreMissing() {
+        if (missingSince == null) {
+            missingSince = context.now();
+        } else if (context.now() - missingSince > context.setup.timeouts().attempt()) {
+            end(new Outcome.Refused(
+                    ErrorCode.SESSION_UNKNOWN.name(),
+                    "the cluster has lost commands of this session that it had already answered, so it must have been"
+                            + " started from an older copy of its data"));
+        }
+    }
+
+    /** A failure names only the first number. It may answer an earlier, shorter bundle with the same first number. */
+    private int certainCount(SentBundle sent) {
+        return overdue.stream()
+                .filter(other -> other.connection() == sent.connection() && other.first() == sent.first())
+                .mapToInt(SentBundle::count)
+                .reduce(sent.count(), Math::min);
+    }
+
+    private void answered(GroupConnection from, Answer.Control reply) {
+        boolean opens = reply.kind() == Bundle.Kind.OPEN.ordinal();
+        if (reply.failure().none()) {
+            succeeded(from, control.asked(from));
+            if (opens) {
+                events.startAfter(reply.number());
+                control.granted(reply.timeToLive());
+            }
+            if (control.succeeded(reply.kind(), reply.number())) {
+                end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session was closed"));
+            }
+        } else if (control.failed(from, reply.kind())) {
+            if (reply.failure().error() == ErrorCode.SESSION_STALE) {
+                table.openAnother(this, reply.number());
+                return;
+            }
+            if (opens
+                    && reply.failure().error() == ErrorCode.MALFORMED
+                    && !control.resumes
+                    && control.nonce.u64(0) > 0) {
+                // The nonce names an index that the log has not reached: the cluster runs on an older copy.
+                table.openAnotherFromTheStart(this);
+                return;
+            }
+            failed(from, reply.failure(), reply.failure().error());
+        } else if (from.node() != GroupConnection.ALL_MEMBERS && reply.failure().error() == ErrorCode.NOT_LEADER) {
+            unsubscribed(from, reply.failure());
+        } else if (reply.failure().error() == ErrorCode.SESSION_UNKNOWN && control.isOpen && inFlight.isEmpty()) {
+            // An administrator has ended the session. A bundle in flight gets an answer of its own, which says more.
+            failed(from, reply.failure(), ErrorCode.SESSION_UNKNOWN);
+        }
+    }
+
+    /** The node no longer leads, so events come from another one. A KEEP_ALIVE registers this session there. */
+    private void unsubscribed(GroupConnection from, Answer.Failure failure) {
+        router.finder.notLeader(from.node(), failure.leader(), context.now());
+        if (awaitsEvents) {
+            control.keepAliveNow();
+        }
+    }
+
+    /** {@code newest}: whether this answers the newest request. Late answers do not show who leads now. */
+    private void succeeded(GroupConnection from, boolean newest) {
+        failures = 0;
+        lastRefusal = null;
+        if (newest || from.node() == GroupConnection.ALL_MEMBERS) {
+            router.finder.leads(from.node());
+        }
+        flow.succeeded();
+    }
+
+    private void failed(GroupConnection from, Answer.Failure failure, ErrorCode code) {
+        failures++;
+        if (failure.isFinal()) {
+            end(new Outcome.Refused(code.name(), failure.text()));
+        } else if (failure.isBusy()) {
+            lastRefusal = failure;
+            backoff.busy(failures, failure.retryAfterMillis());
+        } else if (code == ErrorCode.GAP) {
+            backoff.gap(failures);
+        } else {
+            router.finder.notLeader(from.node(), failure.leader(), context.now());
+        }
+    }
+
+    /** The results of {@code sent} are no longer awaited, so its commands are sent again. */
+    private void giveUp(SentBundle sent) {
+        inFlight.remove(sent);
+        goBack = true;
+        if (!sent.begun()) {
+            window.repeatUnchanged(sent.bundle());
+        }
+    }
+
+    public void connectionLost(GroupConnection connection) {
+        inFlight.stream()
+                .filter(sent -> sent.connection() == connection)
+                .toList()
+                .forEach(this::giveUp);
+        overdue.removeIf(sent -> sent.connection() == connection);
+        // A member that has restarted holds no bundle.
+        inFlight.replaceAll(sent -> sent.awaitedAtMost(context.setup.timeouts().attempt()));
+        control.connectionLost(connection);
+        identify();
+        pump();
+    }
+
+    /**
+     * Nodes send events and late results over the connection that the session has used last in their epoch. One that
+     * awaits neither waits for its next command, or all idle sessions would load the group together.
+     */
+    public void identify() {
+        if (awaitsEvents) {
+            control.keepAliveNow();
+        } else if (context.setup.replies().everyMember()) {
+            control.keepAliveWithCommands();
+        }
+    }
+
+    /** The next {@link #pump} sends again all that is in flight. It may have been executed in the old epoch. */
+    public void epochBegan() {
+        overdue.addAll(inFlight);
+        inFlight.clear();
+        goBack = true;
+        control.nothingUnderWay();
+        identify();
+        useLimits();
+    }
+
+    public void useLimits() {
+        Limits limits = context.setup.limits();
+        control.limitLife(limits.sessionLifeNanos());
+        window.use(limits);
+    }
+
+    private void tick() {
+        long now = context.now();
+        for (SentBundle sent : List.copyOf(inFlight)) {
+            if (sent.giveUpAt() <= now) {
+                giveUp(sent);
+                overdue.add(sent);
+                if (sent.begun()) {
+                    continue;
+                }
+                router.finder.unreachable(sent.connection().node(), now);
+                backoff.unanswered();
+            }
+        }
+        control.tick(now);
+        if (window.earliestDeadline() <= now) {
+            expire(now);
+        }
+        ErrorCode late = control.late(now);
+        if (late == null) {
+            pump();
+        } else if (control.closing) {
+            end(new Outcome.Refused(ErrorCode.NO_QUORUM.name(), context.errors.explain("the session was closed")));
+        } else if (use == Use.ON_DEMAND) {
+            // All its commands have expired. One that is submitted just now continues in a new session.
+            end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session was not opened in time"));
+        } else {
+            end(refusal(late, "no answer in time"));
+        }
+    }
+
+    private void expire(long now) {
+        submissions.drain(this::enqueue);
+        if (inFlight.isEmpty()) {
+            window.goBack();
+        }
+        Outcome.Refused refused = flow.isWaiting(turn)
+                ? new Outcome.Refused(
+                        ErrorCode.BUSY.name(),
+                        "this client has too many bytes in flight; wait for earlier commands to complete")
+                : refusal(ErrorCode.NO_QUORUM, "no leader accepted the command in time");
+        Answer.Failure busy = lastRefusal;
+        String unknown =
+                "TIMEOUT: no answer in time" + (busy == null ? "" : " after " + busy.code() + ": " + busy.text());
+        delivery.deliver(window.expire(now, refused, new Outcome.Unknown(context.errors.explain(unknown))));
+    }
+
+    /** Why the time has run out: a limit if a node has named one, else the given reason. */
+    private Outcome.Refused refusal(ErrorCode otherwise, String message) {
+        Answer.Failure busy = lastRefusal;
+        if (busy == null) {
+            return context.errors.busy()
+                    ? new Outcome.Refused(ErrorCode.BUSY.name(), context.errors.explain("the connection was refused"))
+                    : new Outcome.Refused(otherwise.name(), context.errors.explain(message));
+        }
+        String why = busy.error() == ErrorCode.SESSION_LIMIT ? "too many sessions (SESSION_LIMIT)" : busy.text();
+        if (busy.error() != ErrorCode.NO_SPACE && !control.isOpen) {
+            Limits limits = context.setup.limits();
+            why = "no session was opened (limits.sessions is " + limits.sessions() + ", limits.sessions-per-client is "
+                    + limits.sessionsPerClient() + "): " + why;
+        }
+        ErrorCode code = busy.error() == ErrorCode.NO_SPACE ? ErrorCode.NO_SPACE : ErrorCode.BUSY;
+        return new Outcome.Refused(code.name(), context.errors.explain(why));
+    }
+
+    private void rearm() {
+        long next = Math.min(window.earliestDeadline(), control.nextMoment());
+        for (SentBundle sent : inFlight) {
+            next = Math.min(next, sent.giveUpAt());
+        }
+        if (!backoff.isOver() && (window.hasUnsent() || goBack || control.waiting())) {
+            next = Math.min(next, backoff.until());
+        }
+        long paced = pipeline.pacedAt(inFlight.size());
+        if (window.hasUnsent() && paced > context.now()) {
+            next = Math.min(next, paced);
+        }
+        if (next != Long.MAX_VALUE) {
+            wakeUp.by(next);
+        }
+    }
+
+    /** Ends the session and decides all its commands. */
+    public void end(Outcome.Refused why) {
+        if (ended != null) {
+            return;
+        }
+        ended = why;
+        inFlight.clear();
+        bytesInFlight = flow.answered(bytesInFlight, inFlight);
+        wakeUp.cancel();
+        flow.remove(turn);
+        table.remove(this);
+        submissions.drain(this::enqueue);
+        delivery.deliver(window.abandon(why));
+        if (control.end(why)) {
+            events.lost(why.code());
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.concordat.client.internal.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
+import io.concordat.client.VirtualRuntime;
+import io.concordat.client.internal.link.GroupConnection;
+import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.transport.Frame;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Of four members one may be Byzantine. The primary is the member that two others name. */
+class PrimaryFirstTest {
+    private static final Bytes SESSION = Bytes.wrap(new byte[16]);
+    private static final Duration ALONE = Duration.ofMillis(200);
+
+    private final VirtualRuntime runtime = new VirtualRuntime(1);
+    private final List<String> received = new ArrayList<>();
+    private final List<Member> members =
+            IntStream.of(1, 2, 3, 4).mapToObj(Member::new).toList();
+    private final PrimaryFirst primaryFirst = new PrimaryFirst(
+            2, ALONE.toNanos(), runtime.newLoop("client"), runtime.clock(), () -> List.copyOf(members));
+
+    /** Records what it receives. */
+    private final class Member implements GroupConnection {
+        private final int node;
+        private boolean standing = true;
+
+        private Member(int node) {
+            this.node = node;
+        }
+
+        @Override
+        public int node() {
+            return node;
+        }
+
+        @Override
+        public void drop(String code, String message) {
+            standing = false;
+        }
+
+        @Override
+        public boolean open() {
+            return standing;
+        }
+
+        @Override
+        public void send(Frame frame) {
+            received.add(node() + " receives " + frame.header().toUtf8());
+        }
+    }
+
+    @Test
+    void withoutAKnownPrimaryAllMembersReceiveCommands() {
+        send("a", 1);
+        assertThat(received).containsExactly("1 receives a", "2 receives a", "3 receives a", "4 receives a");
+        runtime.run(ALONE.multipliedBy(2));
+        assertThat(received).hasSize(4);
+    }
+
+    @Test
+    void oneMemberCannotMakeItselfThePrimary() {
+        names(4, 4);
+        names(4, 4);
+        names(1, 2);
+        send("a", 1);
+        assertThat(received).hasSize(4);
+    }
+
+    @Test
+    void thePrimaryAloneReceivesCommandsThatItAnswersInTime() {
+        names(1, 2);
+        names(3, 2);
+        send("a", 1);
+        primaryFirst.decided(results(1, 2));
+        runtime.run(ALONE.multipliedBy(2));
+        send("b", 2);
+        assertThat(received).containsExactly("2 receives a", "2 receives b");
+    }
+
+    @Test
+    void afterATimeoutAllMembersReceiveTheCommandAndThePrimaryMustBeNamedAgain() {
+        names(1, 2);
+        names(3, 2);
+        send("a", 1);
+        runtime.run(ALONE.minusMillis(1));
+        assertThat(received).containsExactly("2 receives a");
+        runtime.run(Duration.ofMillis(1));
+        assertThat(received).containsExactly("2 receives a", "1 receives a", "3 receives a", "4 receives a");
+        runtime.run(ALONE.multipliedBy(2));
+        assertThat(received).hasSize(4);
+
+        received.clear();
+        send("b", 2);
+        assertThat(received).hasSize(4);
+        names(1, 3);
+        names(2, 3);
+        send("c", 3);
+        assertThat(received).last().isEqualTo("3 receives c");
+    }
+
+    @Test
+    void thePrimaryHasALargeCommandAloneForLongerButAtMostASecond() {
+        names(1, 2);
+        names(3, 2);
+        primaryFirst.send(Frame.of(Frame.Kind.BUNDLE, 0, Bytes.utf8("a"), Bytes.wrap(new byte[1 << 20])), SESSION, 1);
+        runtime.run(Duration.ofMillis(999));
+        assertThat(received).containsExactly("2 receives a");
+        runtime.run(Duration.ofMillis(1));
+        assertThat(received).hasSize(4);
+    }
+
+    @Test
+    void refusedOrLostCommandsGoToAllMembersAtOnce() {
+        names(1, 2);
+        names(3, 2);
+        send("a", 1);
+        send("b", 2);
+        primaryFirst.received(3, refusal(1));
+        assertThat(received).containsExactly("2 receives a", "2 receives b");
+        primaryFirst.received(2, refusal(1));
+        assertThat(received).containsSubsequence("2 receives b", "1 receives a", "3 receives a", "4 receives a");
+
+        members.get(1).standing = false;
+        primaryFirst.lost(2);
+        assertThat(received).containsSubsequence("1 receives b", "3 receives b", "4 receives b");
+        received.clear();
+        send("c", 3);
+        assertThat(received).containsExactly("1 receives c", "3 receives c", "4 receives c");
+    }
+
+    private void send(String text, long first) {
+        primaryFirst.send(Frame.of(Frame.Kind.BUNDLE, 0, Bytes.utf8(text), Bytes.EMPTY), SESSION, first);
+    }
+
+    private void names(int member, int leader) {
+        primaryFirst.received(
+                member,
+                new Answer.Results(
+                        SESSION,
+                        1,
+                        List.of(new Outcome.Reply(Bytes.EMPTY)),
+                        new Answer.Failure("", "", leader, false)));
+    }
+
+    /** Results of the commands with numbers up to {@code end}. */
+    private static Answer.Results results(long first, long end) {
+        List<Outcome> outcomes = IntStream.range((int) first, (int) end)
+                .<Outcome>mapToObj(i -> new Outcome.Reply(Bytes.EMPTY))
+                .toList();
+        return new Answer.Results(SESSION, first, outcomes, new Answer.Failure("", "", 0, false));
+    }
+
+    private static Answer.Results refusal(long first) {
+        return new Answer.Results(SESSION, first, List.of(), new Answer.Failure("BUSY", "", 2, true));
+    }
+}
