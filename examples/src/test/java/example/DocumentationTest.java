@@ -38,7 +38,6 @@ class DocumentationTest {
     private static final Pattern TYPE = Pattern.compile("(?m)^(?:public )?(?:final )?class (\\w+)");
     private static final Pattern PRINTS = Pattern.compile("// prints (.+)");
     private static final Pattern PEER = Pattern.compile("(=127\\.0\\.0\\.1:)75\\d0");
-    private static final Pattern LINK = Pattern.compile("]\\(([^)#:\\s]+)(?:#[^)]*)?\\)");
     private static final Path ROOT = root();
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
@@ -47,7 +46,7 @@ class DocumentationTest {
 
     private static Path root() {
         Path directory = Path.of("").toAbsolutePath();
-        while (!Files.exists(directory.resolve("README.md"))) {
+        while (!Files.exists(directory.resolve("bin/concordat"))) {
             directory = directory.getParent();
         }
         return directory;
@@ -155,19 +154,6 @@ class DocumentationTest {
                 "examples/ledger",
                 compiler.getStandardFileManager(null, null, null).getJavaFileObjectsFromPaths(files),
                 Files.createDirectories(home.resolve("ledger-classes")));
-    }
-
-    @Test
-    void everyLinkLeadsToAFile() throws IOException {
-        List<String> dead = new ArrayList<>();
-        for (Path page : pages("docs")) {
-            LINK.matcher(Files.readString(page))
-                    .results()
-                    .map(link -> link.group(1))
-                    .filter(link -> !Files.exists(page.resolveSibling(link)))
-                    .forEach(link -> dead.add(ROOT.relativize(page) + ": " + link));
-        }
-        assertThat(dead).isEmpty();
     }
 
     /** The names of the classes. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages between PBFT replicas. Promises are {@link Statement}s with a signature of their own, so the envelope
- * has none. {@code docs/understand/pbft.md} lists who sends which message when, and what must be durable before.
+ * has none. {@code pbft/README.md} lists who sends which message when, and what must be durable before.
  * {@link PbftCodec} reads and checks them.
  */
 public sealed interface PbftMessage extends Message {

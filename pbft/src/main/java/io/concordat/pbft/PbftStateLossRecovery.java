@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * hold that message.
  * </ul>
  *
- * docs/understand/pbft-recovery.md explains why both bounds hold.
+ * pbft/README.md explains why both bounds hold.
  */
 final class PbftStateLossRecovery {
     private final PbftCore core;

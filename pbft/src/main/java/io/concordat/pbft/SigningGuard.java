@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the key of this replica. It refuses to sign two different statements for one phase, view and slot, and to
  * vote in a view that the replica has left, even if the rest of the protocol has a defect. A statement that was
  * signed before is returned unchanged. Signing is deterministic, so the protocol stays a pure function
- * (docs/understand/adr).
+ * (pbft/README.md).
  */
 final class SigningGuard {
     private final Signer signer;

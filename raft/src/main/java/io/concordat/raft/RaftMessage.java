@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The messages between Raft replicas; {@code docs/understand/raft.md} tabulates who sends what when. A message is
+ * The messages between Raft replicas; {@code raft/README.md} tabulates who sends what when. A message is
  * signed when another replica may have to prove it, or rely on it after the connection has ended. All others rely on
  * the connection.
  */

@@ -12,14 +12,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Copies the manual and the examples for the archive. A link to a file that stays behind becomes the path of that file,
+ * Copies the manual, the pages of the modules and the examples for the archive. A link to a file that stays behind becomes the path of that file,
  * and the README tells how to install the archive instead of how to build a clone. The build of {@code cli} runs this
  * file as a source program, so it uses only the JDK.
  */
 public final class ArchiveManual {
-    private static final List<String> CONTENT = List.of("README.md", "CHANGELOG.md", "LICENSE", "docs", "examples");
+    private static final List<String> CONTENT = List.of("LICENSE", "docs", "examples");
     /** These work only inside a clone. */
     private static final List<String> LEFT_OUT = List.of("examples/pom.xml", "examples/run");
+
+    /** A page at the top of the clone or of a module. */
+    private static final Pattern PAGE = Pattern.compile("(?!target/|\\.).*[.]md");
 
     private static final Pattern INSTALL_SECTION = Pattern.compile("(?ms)^(## Install[^\\n]*\\n).*?(?=^## )");
     private static final Pattern CODE_OR_LINK =
@@ -67,6 +70,11 @@ public final class ArchiveManual {
                         .filter(file -> !file.toString().contains("/target/"))
                         .forEach(files::add);
             }
+        }
+        try (Stream<Path> top = Files.walk(root, 2)) {
+            top.map(root::relativize)
+                    .filter(file -> PAGE.matcher(file.toString()).matches() && !files.contains(file))
+                    .forEach(files::add);
         }
         return files;
     }

@@ -32,7 +32,8 @@ class ArchiveManualTest {
         }
         assertThat(copy.resolve("README.md")).content().contains("This archive").doesNotContain("$ mvn install");
         assertThat(copy.resolve("docs/understand/jepsen.md")).content().contains("Machine.java` in the source tree)");
-        assertThat(copy.resolve("examples/ledger/pom.xml")).exists();
+        assertThat(List.of("examples/ledger/pom.xml", "SECURITY.md", "raft/README.md", "pbft/trust.md"))
+                .allMatch(file -> Files.exists(copy.resolve(file)));
         assertThat(List.of(copy.resolve("stale"), copy.resolve("examples/target")))
                 .noneMatch(Files::exists);
     }

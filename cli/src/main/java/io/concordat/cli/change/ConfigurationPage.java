@@ -44,12 +44,15 @@ final class ConfigurationPage {
                         + (ofInit.containsKey(key.name()) ? "; `init` writes `" + ofInit.get(key.name()) + "`" : ""),
                 key.bounds(),
                 key.doc());
+        List<ConfigKey> others = ConfigKeys.all().stream()
+                .filter(key -> !FIRST.contains(key.name()))
+                .toList();
         try (InputStream text = Output.class.getResourceAsStream("configuration.txt")) {
             return new String(Objects.requireNonNull(text).readAllBytes(), StandardCharsets.UTF_8)
                     .replace(
                             "{{first}}",
                             rows(FIRST.stream().map(ConfigKeys::named).toList(), row))
-                    .replace("{{keys}}", rows(ConfigKeys.all(), row));
+                    .replace("{{keys}}", rows(others, row));
         }
     }
 

@@ -69,7 +69,8 @@ final class CommandsPage {
                 .sorted()
                 .map(name -> "`" + name + "`")
                 .collect(Collectors.joining(" "));
-        return row(List.of("`" + name(command) + arguments + "`", description(command), options));
+        String firstSentence = description(command).split("(?<=\\.) ", 2)[0];
+        return row(List.of("`" + name(command) + arguments + "`", firstSentence, options));
     }
 
     private static String label(PositionalParamSpec argument) {

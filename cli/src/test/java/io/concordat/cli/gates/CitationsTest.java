@@ -10,11 +10,13 @@ import java.util.Locale;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A reader finds what the sources and documents refer to. */
 class CitationsTest {
     private static final Pattern DOCUMENT = Pattern.compile("(?<![\\w/.-])[\\w/.-]+\\.md\\b|(design|anchors) §");
+    private static final Pattern LINK = Pattern.compile("]\\(([^)#:\\s]+)(?:#[^)]*)?\\)");
     private static final Pattern SECTION = Pattern.compile("]\\(([\\w/.-]*)#([^)]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
@@ -36,6 +38,26 @@ class CitationsTest {
             }
         }
         assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void everyLinkLeadsToAFile() {
+        List<String> dead = new ArrayList<>();
+        for (Path page : SourceTree.files(SourceTree.root(), ".md")) {
+            linkedFiles(page).filter(file -> !Files.exists(file)).forEach(file -> dead.add(page + " links to " + file));
+        }
+        assertThat(dead).isEmpty();
+    }
+
+    @Test
+    void theReadmeLinksToEveryPageOfTheManual() {
+        Path root = SourceTree.root();
+        assertThat(linkedFiles(root.resolve("README.md"))).containsAll(SourceTree.files(root.resolve("docs"), ".md"));
+    }
+
+    private static Stream<Path> linkedFiles(Path page) {
+        return LINK.matcher(SourceTree.read(page)).results().map(link -> page.resolveSibling(link.group(1))
+                .normalize());
     }
 
     @Test

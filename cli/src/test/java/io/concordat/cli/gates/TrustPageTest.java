@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** The page on trust explains every field that a peer or a client sends, also one that is new. */
 class TrustPageTest {
-    private static final Path PAGE = Path.of("..", "docs/understand/trust.md");
+    private static final Path PAGE = Path.of("..", "pbft/trust.md");
     private static final Pattern ROW = Pattern.compile("\\| `(\\w+)` \\| ([^|]+) \\| ([^|]+) \\| ([^|]+) \\|");
     private static final Pattern FIELD = Pattern.compile("`(\\w+)`");
 

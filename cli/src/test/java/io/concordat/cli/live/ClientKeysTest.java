@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Client and administrator keys change while the cluster serves: docs/operate/configuration.md describes the procedure.
+ * Client and administrator keys change while the cluster serves: docs/operate/older-releases.md has the procedure.
  */
 class ClientKeysTest {
     @TempDir

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -114,7 +115,7 @@ class OperatorPagesTest {
         Object token = json("member add --host 127.0.0.1").object().get("token");
         json("member promote " + json("join " + token + " node-9").object().get("node"));
         long before = epoch();
-        follow("docs/operate/settings.md");
+        follow("docs/operate/settings.md", "docs/operate/older-releases.md");
 
         assertThat(json("config print").objects())
                 .contains(
@@ -145,9 +146,10 @@ class OperatorPagesTest {
                 .orElseThrow();
     }
 
-    private void follow(String page) throws IOException, InterruptedException {
-        List<String> lines = BLOCK.matcher(SourceTree.read(SourceTree.root().resolve(page)))
-                .results()
+    private void follow(String... pages) throws IOException, InterruptedException {
+        List<String> lines = Stream.of(pages)
+                .map(page -> SourceTree.read(SourceTree.root().resolve(page)))
+                .flatMap(text -> BLOCK.matcher(text).results())
                 .flatMap(block -> block.group(1).lines())
                 .toList();
         assertThat(lines).hasSizeGreaterThan(5).allMatch(line -> line.startsWith("$ "));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.cli.gates.SourceTree;
 import io.concordat.node.NodeProcesses;
 import io.concordat.node.PortAllocator;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 class ReadmeTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w+)\\n(.*?)^```$");
+    private static final String JEPSEN = "$ bin/concordat jepsen ";
     private static final String README = SourceTree.read(SourceTree.root().resolve("README.md"));
 
     @TempDir
@@ -35,11 +38,28 @@ class ReadmeTest {
         }
     }
 
+    @BeforeEach
+    void linkTheProgram() throws IOException {
+        Files.createSymbolicLink(home.resolve("bin"), SourceTree.root().resolve("bin"));
+    }
+
+    /** With the native checker alone, because Knossos would be downloaded. */
     @Test
-    void everyConsoleBlockRuns() throws Exception {
-        for (String directory : List.of("bin", "docs")) {
-            Files.createSymbolicLink(home.resolve(directory), SourceTree.root().resolve(directory));
+    @Tag("nightly")
+    void theRunWithRealFaultsIsLinearizable() throws Exception {
+        List<String> commands =
+                README.lines().filter(line -> line.startsWith(JEPSEN)).toList();
+        assertThat(commands).hasSize(2);
+        for (String line : commands) {
+            new Shell(home)
+                    .run(onFreePorts(line.substring(2)).replaceAll("--checker \\w+", "--checker native"))
+                    .exits(0);
         }
+        assertThat(home.resolve("run/report.html")).content().contains("Linearizable");
+    }
+
+    @Test
+    void everyOtherCommandRuns() throws Exception {
         assertThat(blocks("sh")).as("console blocks are what is run").isEmpty();
         int commands = 0;
         StringBuilder said = new StringBuilder();
@@ -47,7 +67,7 @@ class ReadmeTest {
             StringBuilder session = new StringBuilder("set -e\n");
             for (String line : block.lines().toList()) {
                 assertThat(line).startsWith("$ ");
-                if (line.startsWith("$ mvn ")) {
+                if (line.startsWith("$ mvn ") || line.startsWith(JEPSEN)) {
                     continue;
                 }
                 commands++;
@@ -67,7 +87,7 @@ class ReadmeTest {
     /** All that differs from what a reader types: others on this machine may use the usual ports. */
     private static String onFreePorts(String line) {
         int free = PortAllocator.freeRun(70);
-        return line.replaceAll("^(bin/concordat init \\S+)", "$1 --base-port " + free);
+        return line.replaceAll("^(bin/concordat (init \\S+|jepsen run))", "$1 --base-port " + free);
     }
 
     private static List<String> blocks(String kind) {

@@ -1,5 +1,5 @@
 /**
- * What members and clients sign, store and exchange to go from one epoch to the next. docs/understand/handover.md
+ * What members and clients sign, store and exchange to go from one epoch to the next. engine/handover.md
  * explains the rules. All decoders accept hostile input.
  */
 @NullMarked

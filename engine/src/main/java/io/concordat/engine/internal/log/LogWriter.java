@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The watermark is written after the sync of the log, at most every 10 ms. If only the end of the log has moved,
- *       it is synced half a second later: a sync costs as much as a drain (ADR 5).
+ *       it is synced half a second later: a sync costs as much as a drain (storage/README.md).
  *   <li>A drain with a hard state is done only when the log and then the watermark are synced.
  *   <li>A drain that shortens a log waits for a watermark with the new end. Otherwise a crash between the two would
  *       look like lost entries.

@@ -7,7 +7,7 @@ import java.security.MessageDigest;
 
 /**
  * The Merkle root of a tree, by SHA-256. Known hashes are reused, so only what has changed since the last root is
- * hashed. Part of the format: see docs/understand/snapshots.md. Not thread-safe; several may work on one tree.
+ * hashed. Part of the format: see engine/snapshots.md. Not thread-safe; several may work on one tree.
  */
 final class TreeDigest {
     private static final Bytes ROOT = Bytes.utf8("concordat/state/2\n");
