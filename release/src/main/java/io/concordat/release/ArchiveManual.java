@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Copies the manual, the pages of the modules and the examples for the archive. A link to a file that stays behind becomes the path of that file,
- * and the README tells how to install the archive instead of how to build a clone. The build of {@code cli} runs this
- * file as a source program, so it uses only the JDK.
+ * Copies the manual, the pages of the modules and the examples for the archive. A link to a file that stays behind
+ * becomes the path of that file, and the README tells how to install the archive instead of how to build a clone. The
+ * build of {@code cli} runs this file as a source program, so it uses only the JDK.
  */
 public final class ArchiveManual {
     private static final List<String> CONTENT = List.of("LICENSE", "docs", "examples");
