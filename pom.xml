@@ -388,7 +388,12 @@
             <argLine>-Xmx1g -Dconcordat.nightly=${test.nightly} ${test.sizes} ${test.jvm.speed} ${test.verification} ${test.module.arguments} ${test.jvm.arguments}</argLine>
             <environmentVariables>
               <CONCORDAT_NODE_OPTIONS>-XX:+TieredCompilation ${test.process.speed}</CONCORDAT_NODE_OPTIONS>
+              <LANG>C.UTF-8</LANG>
+              <LC_ALL>C.UTF-8</LC_ALL>
+              <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
             </environmentVariables>
+            <!-- Tests must not depend on who runs them, nor reach that user's cluster. -->
+            <excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,LANGUAGE,NO_COLOR,BASH_ENV,CDPATH,http_proxy,https_proxy,no_proxy,HTTP_PROXY,HTTPS_PROXY,NO_PROXY,CONCORDAT_ALLOW_READABLE_KEYS,CONCORDAT_CALLER_ENVIRONMENT,CONCORDAT_CALLER_LC_ALL,CONCORDAT_CLASSPATH,CONCORDAT_CLUSTER,CONCORDAT_JAVA_OPTIONS,CONCORDAT_KNOSSOS,CONCORDAT_PEERS,CONCORDAT_RUN,CONCORDAT_SECRET_FILE,CONCORDAT_SELF,CONCORDAT_SETTINGS,CONCORDAT_TRACE</excludedEnvironmentVariables>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
             <useModulePath>false</useModulePath>

@@ -18,6 +18,7 @@ import io.concordat.etcd.internal.wire.Maintenance.HealthCheckResponse;
 import io.concordat.etcd.internal.wire.Maintenance.Member;
 import io.concordat.etcd.internal.wire.Maintenance.MemberListResponse;
 import io.concordat.etcd.internal.wire.Maintenance.MoveLeaderRequest;
+import io.concordat.etcd.internal.wire.Maintenance.StatusResponse;
 import io.concordat.etcd.internal.wire.Watch.WatchResponse;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.ClusterRestore;
@@ -50,6 +51,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -118,6 +120,11 @@ class ClusterTest {
                 .filter(answer -> !answer.startsWith("UNAVAILABLE"))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** The endpoint learns of a new role a moment after its node. */
+    private static void awaitStatus(RawClient node, Predicate<StatusResponse> wanted) {
+        assertThat(Stream.generate(node::status).anyMatch(wanted)).isTrue();
     }
 
     @AfterEach
@@ -217,8 +224,8 @@ class ClusterTest {
                         .findFirst()
                         .orElseThrow()))
                 .startsWith("header");
+        all.forEach(node -> awaitStatus(node, status -> status.getLeader() == 3));
         assertThat(toThree.apply(client)).isEqualTo(notLeader);
-        assertThat(client(3).status().getLeader()).isEqualTo(3);
         client.put("key: 'k'");
         Exchange<WatchResponse> strict = client.watch(true).send(RawClient.create("key: 'k'"));
         Exchange<WatchResponse> patient = client.watch(false).send(RawClient.create("key: 'k'"));
@@ -382,7 +389,7 @@ class ClusterTest {
             admin.replace(1, 2);
             assertThat(watch.nextText()).startsWith("UNAVAILABLE");
             assertThat(whenAvailable(() -> joined.range("key: 'k'"))).endsWith("count: 1");
-            assertThat(joined.status().getIsLearner()).isFalse();
+            awaitStatus(joined, status -> !status.getIsLearner());
         }
     }
 

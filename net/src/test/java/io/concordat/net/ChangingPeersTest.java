@@ -30,6 +30,7 @@ class ChangingPeersTest {
             Member two = cluster.node(2).start(cluster.at(0));
             Member one = cluster.node(1).start(cluster.at(0));
             one.reports.await("connected 2");
+            two.reports.await("connected 1");
             ClusterMember learner = cluster.machine(3).asVoter(false);
             EpochHistory next = cluster.change(c -> c.withMember(learner).withoutMember(2));
             Member three = cluster.node(3).start(next);

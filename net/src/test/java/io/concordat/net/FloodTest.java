@@ -88,7 +88,7 @@ class FloodTest {
             assertThat(other.take(Use.SMALL_CALLS, 14 << 20)).isFalse();
             admitted.getOutputStream().write(large, large.length - 1, 1);
             node.await("client sent");
-            assertThat(other.take(Use.SMALL_CALLS, 14 << 20)).isTrue();
+            TestCluster.await(() -> other.take(Use.SMALL_CALLS, 14 << 20));
         }
     }
 

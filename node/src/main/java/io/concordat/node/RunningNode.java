@@ -280,7 +280,9 @@ public final class RunningNode extends HostedNode {
                     .map(node -> MemberNames.shown(epochs.known(), node))
                     .collect(Collectors.joining(", "));
             conditions.add(new Condition(
-                    "main", Condition.MISSING_LINK, "no connection to node " + names + ", which other members reach"));
+                    "main",
+                    Condition.MISSING_LINK,
+                    "no connection to node " + names + ", which other members have not reported as down"));
         }
         if (conditions.isEmpty() && awaitsItsVote()) {
             conditions.add(new Condition("main", Condition.JOINING, "it has caught up, but is not a voter yet"));

@@ -187,7 +187,8 @@ class ChangedDirectoryTest {
         int http = cluster.address(2).peerPort() + 2;
         eventually("the HTTP port has moved", () -> status(http).contains("\"node\":1"));
         for (int i = 0; i < 3; i++) {
-            new ServerSocket(cluster.address(1).peerPort() + i).close();
+            int old = cluster.address(1).peerPort() + i;
+            eventually("port " + old + " is free", () -> isFree(old));
         }
         assertThat(((RunningNode) cluster.restart(1)).entry().peerPort())
                 .isEqualTo(cluster.address(2).peerPort());
@@ -287,6 +288,14 @@ class ChangedDirectoryTest {
 
     private static long add(Node node) throws Exception {
         return CounterClient.of(node.group("main")).add("x", 1).get().orThrow();
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port)) {
+            return socket.isBound();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private static String status(int port) {

@@ -140,7 +140,9 @@ class ConcordatAdminTest {
         admin.replace(1, added.node());
         members.remove(1).close();
         admin.rotateKey(added.node());
-        assertThat(admin.members()).singleElement().matches(each -> each.epoch() == 3 && each.lag() == 0);
+        assertThat(admin.members()).hasSize(1);
+        eventually("it has caught up", () -> admin.members().stream()
+                .anyMatch(each -> each.epoch() == 3 && each.lag() == 0));
         admin.close();
 
         assertThat(EpochsFile.read(home, first).epoch()).isEqualTo(3);

@@ -57,7 +57,8 @@ class LocalLimiterTest {
                 Thread thread = new Thread(() -> {
                     int refused = 0;
                     while (refused < 50) {
-                        if (limiter.tryTake("tenant")) {
+                        Verdict verdict = limiter.decide("tenant", 1, ofSeconds(60));
+                        if (verdict == Verdict.ADMITTED) {
                             granted.incrementAndGet();
                             refused = 0;
                         } else {

@@ -1,5 +1,6 @@
 package io.concordat.node;
 
+import static io.concordat.node.Eventually.eventually;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -19,7 +20,6 @@ import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockFailedException;
 import io.concordat.services.lock.LockMessages.LockNeed;
-import io.concordat.services.lock.LockMessages.LockPage;
 import io.concordat.services.lock.LockMessages.LockQuery;
 import io.concordat.services.lock.LockOptions;
 import io.concordat.services.lock.LockRequest;
@@ -92,8 +92,11 @@ class LockClientTest {
     @Test
     void aClosedClientAcquiresNothing() {
         LockClient hasty = another(LockOptions.ofTtl(ofSeconds(1)));
+        // Otherwise the grant could arrive before the client is closed.
+        HeldLock first = locks.acquire("x");
         CompletableFuture<HeldLock> late = hasty.acquireAsync(LockRequest.exclusive("x"));
         hasty.close();
+        first.close();
         assertThat(late).failsWithin(5, SECONDS);
         assertThat(locks.tryAcquire("x", ofSeconds(5))).isPresent();
     }
@@ -135,15 +138,11 @@ class LockClientTest {
         }
     }
 
-    private void awaitWaiting(String name, int count) throws Exception {
-        long deadline = System.nanoTime() + 5_000_000_000L;
-        LockPage page;
-        do {
-            assertThat(System.nanoTime())
-                    .as("%d should wait for %s", count, name)
-                    .isLessThan(deadline);
-            page = locks.ask(new LockQuery.Info(Bytes.utf8(name), 0)).get(5, SECONDS);
-        } while (page.locks().isEmpty() || page.locks().get(0).waiting() != count);
+    private void awaitWaiting(String name, int count) {
+        eventually(
+                count + " wait for " + name,
+                () -> locks.ask(new LockQuery.Info(Bytes.utf8(name), 0)).join().locks().stream()
+                        .anyMatch(lock -> lock.waiting() == count));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.concordat.node;
 
+import static io.concordat.node.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Command;
@@ -61,7 +62,9 @@ class NodeLimitsTest {
                 cluster.group("g").submit(value).join().orThrow();
             }
             HostedNode leader = (HostedNode) cluster.node(cluster.leader("g"));
-            assertThat(leader.host.metrics(0).getSnapshotIndex()).isPositive();
+            eventually(
+                    "the log refers to the snapshot",
+                    () -> leader.host.metrics(0).getSnapshotIndex() > 0);
         }
     }
 

@@ -50,7 +50,11 @@ class NodeMetricsTest {
             new NodeMetrics(cluster.node(1)).bindTo(registry);
             eventually("the late figure", () -> {
                 cluster.group("g").submit(Bytes.utf8("late")).join().orThrow();
-                return registry.find("concordat.machine").tag("figure", "late").gauge() != null;
+                return registry.find("concordat.machine").tag("figure", "late").gauge() != null
+                        && registry.find("concordat.machine")
+                                        .tag("figure", "first")
+                                        .gauge()
+                                == null;
             });
             assertThat(registry.get("concordat.machine").gauges())
                     .singleElement()
@@ -96,9 +100,12 @@ class NodeMetricsTest {
                                             .functionTimer()
                                             .count());
             assertThat(requests.takeSnapshot().histogramCounts()).isNotEmpty();
-            assertThat(registry.get("concordat.sync.duration").timer().count()).isPositive();
-            assertThat(registry.get("concordat.apply.duration").timer().count()).isPositive();
-            assertThat(registry.get("concordat.applied.index").gauge().value()).isPositive();
+            for (String timer : List.of("concordat.sync.duration", "concordat.apply.duration")) {
+                eventually(timer, () -> registry.get(timer).timer().count() > 0);
+            }
+            eventually(
+                    "an applied index",
+                    () -> registry.get("concordat.applied.index").gauge().value() > 0);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.concordat.node;
 
+import static io.concordat.node.Eventually.eventually;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,11 +33,12 @@ import org.junit.jupiter.api.io.TempDir;
 class ObservationTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private static HttpResponse<String> get(int port, String path) throws Exception {
-        return HTTP.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+    private static HttpResponse<String> get(int port, String path) {
+        return HTTP.sendAsync(
+                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .join();
     }
 
     @Test
@@ -65,11 +67,14 @@ class ObservationTest {
                         .get(20, SECONDS)
                         .orThrow();
                 second.group("main").readingAt(1).query(Bytes.EMPTY).get(20, SECONDS);
-                assertThat(get(port + 2, "/readyz").body()).isEqualTo("ready\n");
+                eventually(
+                        "node 1 is ready", () -> get(port + 2, "/readyz").body().equals("ready\n"));
+                eventually("its gauge says so", () -> get(port + 2, "/metrics")
+                        .body()
+                        .contains("concordat_ready{group=\"main\",node=\"1\"} 1.0"));
                 String metrics = get(port + 2, "/metrics").body();
                 assertThat(metrics)
                         .contains("concordat_commands_total{group=\"ledger\",node=\"1\"} 1.0")
-                        .contains("concordat_ready{group=\"main\",node=\"1\"} 1.0")
                         .contains("concordat_request_seconds_count{group=\"ledger\",node=\"1\"}")
                         .contains("concordat_machine{figure=\"lock.waiters\",group=\"main\",node=\"1\"} 0.0")
                         .contains("concordat_apply_duration_seconds_bucket{group=\"ledger\",node=\"1\",le=\"0.001\"}")
@@ -104,9 +109,12 @@ class ObservationTest {
             SimpleMeterRegistry registry = new SimpleMeterRegistry();
             new NodeMetrics(cluster.node(leader)).bindTo(registry);
             cluster.group("ledger").submit(Bytes.utf8("x")).get(20, SECONDS).orThrow();
-            assertThat(registry.get("concordat.leader").gauge().value()).isEqualTo(1);
-            assertThat(registry.get("concordat.commands").functionCounter().count())
-                    .isEqualTo(1);
+            eventually(
+                    "the member leads",
+                    () -> registry.get("concordat.leader").gauge().value() == 1);
+            eventually(
+                    "it has counted the command",
+                    () -> registry.get("concordat.commands").functionCounter().count() == 1);
 
             BlockingQueue<GroupStatus> changes = new LinkedBlockingQueue<>();
             AutoCloseable listening = cluster.node(other).onStatusChange("ledger", changes::add);

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,14 +67,19 @@ class RemoteClientTest {
             assertThat(client.counters().add("orders", 5).get(20, SECONDS)).isEqualTo(new CounterResult.Value(5));
             client.limits().store("api/*", RateLimit.of(3, Duration.ofHours(1))).get(20, SECONDS);
             LocalLimiter limiter = client.limiter("api/");
-            assertThat(List.of(limiter.tryTake("a"), limiter.tryTake("a"), limiter.tryTake("a"), limiter.tryTake("a")))
-                    .containsExactly(true, true, true, false);
+            assertThat(Stream.generate(() -> limiter.decide("a", 1, Duration.ofSeconds(60)))
+                            .limit(4))
+                    .map(Object::toString)
+                    .containsExactly("ADMITTED", "ADMITTED", "ADMITTED", "OVER_LIMIT");
             try (HeldLock held = client.locks().acquire("orders/42", Duration.ofSeconds(5))) {
                 assertThat(held.fence()).isPositive();
             }
 
-            int leader = members.firstEntry().getValue().status("ledger").leader();
-            members.remove(leader).close();
+            Node first = members.firstEntry().getValue();
+            eventually(
+                    "node 1 has heard of the leader",
+                    () -> first.status("ledger").leader() != 0);
+            members.remove(first.status("ledger").leader()).close();
             assertThat(ledger.submit(Bytes.utf8("second")).get(20, SECONDS)).isEqualTo(reply("2"));
         }
     }

@@ -1,8 +1,11 @@
 package io.concordat.cli.live;
 
+import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.cli.Ran;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -27,8 +30,11 @@ class LostQuorumTest {
                     .containsEntry("healthy", false)
                     .containsKeys("reason", "message");
 
-            List<Map<String, Object>> nodes =
-                    cluster.json("status --timeout 500ms").exits(0).objects();
+            List<Map<String, Object>> nodes = new ArrayList<>();
+            eventually("node 3 answers within the short timeout", () -> {
+                Ran status = cluster.json("status --timeout 500ms");
+                return status.exit() != 3 && nodes.addAll(status.exits(0).objects());
+            });
             assertThat(nodes).hasSize(3);
             assertThat(nodes.get(0).keySet()).containsExactly("node", "reachable", "error");
             assertThat(nodes.get(0)).containsEntry("node", 1L).containsEntry("reachable", false);

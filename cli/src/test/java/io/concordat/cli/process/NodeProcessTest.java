@@ -1,5 +1,6 @@
 package io.concordat.cli.process;
 
+import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.JsonText;
@@ -87,6 +88,11 @@ class NodeProcessTest {
                     new BufferedReader(new InputStreamReader(careless.getInputStream(), StandardCharsets.UTF_8));
             assertThat(out.readLine()).startsWith("ready node=1 ");
             shell.run("kill -9 $(cat c/node-1/pid)").exits(0);
+            eventually("the kill has taken effect", () -> "stopped"
+                    .equals(shell.inProcess("cluster ps ./c -o json")
+                            .exits(0)
+                            .object()
+                            .get("state")));
             assertThat(shell.concordat("cluster up c -o json").exits(0).object())
                     .containsEntry("started", List.of(1L));
             assertThat(shell.inProcess("cluster down -o json --cluster ./c")

@@ -162,8 +162,7 @@ public record SharedClasses(String classPath, @Nullable Path archive) {
                         archive.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(archive.resolveSibling("share-classes.log").toFile());
-        script.environment().put("CONCORDAT_CLASSPATH", classPath);
-        script.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Shell.setOwnEnvironment(script, classPath);
         script.start().onExit().join();
     }
 

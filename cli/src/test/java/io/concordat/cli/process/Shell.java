@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.cli.JsonText;
 import io.concordat.cli.Ran;
 import io.concordat.cli.gates.SourceTree;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Runs command lines as a user at a keyboard would, with this build's classes behind bin/concordat. */
 final class Shell {
@@ -87,11 +89,30 @@ final class Shell {
     }
 
     private ProcessBuilder builder(String line) {
-        ProcessBuilder builder = new ProcessBuilder("bash", "-c", line).directory(directory.toFile());
-        builder.environment().put("CONCORDAT_CLASSPATH", SharedClasses.get().classPath());
+        ProcessBuilder builder = new ProcessBuilder("bash", "-c", "umask 022; " + line).directory(directory.toFile());
+        setOwnEnvironment(builder, SharedClasses.get().classPath());
         builder.environment().put("CONCORDAT_JAVA_OPTIONS", SharedClasses.get().javaOptions());
-        builder.environment().remove("CONCORDAT_CLUSTER");
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         return builder.redirectInput(Path.of("/dev/null").toFile());
+    }
+
+    /** Keeps only what the build sets, and what is needed to find programs and caches. */
+    static void setOwnEnvironment(ProcessBuilder process, String classPath) {
+        Map<String, String> variables = process.environment();
+        variables
+                .keySet()
+                .retainAll(List.of(
+                        "PATH", "HOME", "TMPDIR", "XDG_CACHE_HOME", "XDG_STATE_HOME", "CONCORDAT_NODE_OPTIONS"));
+        String javaHome = System.getProperty("java.home");
+        // A directory that cannot be searched turns "not found" (127) into "cannot be executed" (126).
+        variables.put(
+                "PATH",
+                Arrays.stream((javaHome + "/bin:" + variables.getOrDefault("PATH", "/usr/bin:/bin")).split(":"))
+                        .map(File::new)
+                        .filter(entry -> entry.isAbsolute() && entry.isDirectory() && entry.canExecute())
+                        .map(File::getPath)
+                        .collect(Collectors.joining(":")));
+        variables.put("LANG", "C.UTF-8");
+        variables.put("JAVA_HOME", javaHome);
+        variables.put("CONCORDAT_CLASSPATH", classPath);
     }
 }

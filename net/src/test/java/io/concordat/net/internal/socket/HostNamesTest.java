@@ -66,7 +66,7 @@ class HostNamesTest {
         first.locate(2, named("two", listening(2, TestCluster.secondLoopback(), 0)));
         moved.close();
         one.await("connected 2");
-        assertThat(first.refusal(2)).isEmpty();
+        TestCluster.await(() -> first.refusal(2).isEmpty());
     }
 
     @Test
@@ -83,7 +83,7 @@ class HostNamesTest {
         records.put("two", List.of(TestCluster.secondLoopback(), LOOPBACK));
         NettyTransport first = dialling("two", second);
         one.await("connected 2");
-        assertThat(first.refusal(2)).isEmpty();
+        TestCluster.await(() -> first.refusal(2).isEmpty());
     }
 
     @Test

@@ -136,7 +136,9 @@ class FormingTest {
         eventually("both have finished", () -> Stream.of("a", "d")
                 .noneMatch(name -> Files.exists(home.resolve(name).resolve("joining"))));
         assertThat(members.get("a").id()).isGreaterThan(3);
-        assertThat(members.get("b").configuration().clients()).hasSize(5);
+        eventually(
+                "the key of the wiped founder is gone",
+                () -> members.get("b").configuration().clients().size() == 5);
 
         Path operator = home.resolve("operator.toml");
         try (ConcordatAdmin admin = ConcordatAdmin.connectToPeers(peers, secret, TIMEOUT)) {

@@ -46,7 +46,9 @@ class StatusPageTest {
             String json;
             do {
                 json = get(base, "/page.json").body();
-            } while (!json.contains("\"role\":\"leader\"") || !json.contains("\"role\":\"follower\""));
+            } while (!json.contains("\"role\":\"leader\"")
+                    || !json.contains("\"role\":\"follower\"")
+                    || !json.contains("Node 3 does not answer"));
             assertThat(json)
                     .startsWith("{\"node\":" + one.id() + ",\"epoch\":0,\"protocol\":\"raft\",\"quorum\":2,")
                     .contains("Node 3 does not answer: ", ":" + (base + 20) + "\",\"state\":\"unreachable\"}")
