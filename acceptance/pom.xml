@@ -15,7 +15,34 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
+  <!-- Not cli: its tests end last, and this module should be built while they run. -->
   <dependencies>
+    <dependency>
+      <groupId>io.concordat</groupId>
+      <artifactId>concordat-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.concordat</groupId>
+      <artifactId>concordat-jepsen</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.concordat</groupId>
+      <artifactId>concordat-etcd</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.concordat</groupId>
+      <artifactId>concordat-examples</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>${jetcd.version}</version>
+    </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>

@@ -33,6 +33,24 @@ class InitTest {
     }
 
     @Test
+    void theFilesOfRaftAndPbftDifferOnlyInTheProtocolAndTheKeys() throws IOException {
+        assertThat(filesWithoutKeys("raft"))
+                .contains("protocol = \"raft\"")
+                .isEqualTo(filesWithoutKeys("pbft").replace("protocol = \"pbft\"", "protocol = \"raft\""));
+    }
+
+    private String filesWithoutKeys(String protocol) throws IOException {
+        Path dir = home.resolve(protocol);
+        Ran.concordat("init", dir.toString(), "--protocol", protocol, "--nodes", "4")
+                .exits(0);
+        StringBuilder text = new StringBuilder();
+        for (String file : new String[] {"cluster.toml", "client.toml", "admin.toml", "node-1/node.toml"}) {
+            text.append(Files.readString(dir.resolve(file)));
+        }
+        return text.toString().replaceAll("(?m)^((id|clients|admins|public-key|key) *=.*|[A-Za-z0-9+/=]{40,})$", "");
+    }
+
+    @Test
     void secretsAreTheirOwnersAlone() throws IOException {
         Path dir = home.resolve("c");
         Ran.concordat("init", dir.toString(), "--nodes", "1").exits(0);

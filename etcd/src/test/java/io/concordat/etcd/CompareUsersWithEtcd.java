@@ -10,7 +10,7 @@ import java.util.function.Function;
 
 /**
  * Changes users and roles at random at an etcd and a Concordat without any, uses them, and compares the answers. For
- * {@code acceptance/etcd-same-answers.sh}: {@code ETCD_PORT CONCORDAT_PORT SEED REQUESTS}.
+ * {@code acceptance/run etcd-same-answers}: {@code ETCD_PORT CONCORDAT_PORT SEED REQUESTS}.
  *
  * <p>Left out are revisions, and the calls that etcd guards only since late releases of 3.5: nested transactions, old
  * values and leases within a transaction, most calls of leases, compaction and maintenance. Root's password does not

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 
 /**
  * Sends the same random requests to an empty etcd and an empty Concordat, and compares answers and watch events. For
- * {@code acceptance/etcd-same-answers.sh}: {@code ETCD_PORT CONCORDAT_PORT SEED REQUESTS}.
+ * {@code acceptance/run etcd-same-answers}: {@code ETCD_PORT CONCORDAT_PORT SEED REQUESTS}.
  *
  * <p>Left out are ids, the seconds that a lease has left, and the differences that docs/use/etcd.md lists: the order
  * of keys with equal sort values, a limit with a sort target but no order, and what ends etcd.

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** More than the port's least budget of 16 MiB, in and out. {@code acceptance/etcd-large.sh} has the large forms. */
+/** More than the port's least budget of 16 MiB, in and out. {@code acceptance/run etcd-large} has the large forms. */
 @Timeout(120)
 class LargeCallsTest {
     private static final String TOO_MANY = "RESOURCE_EXHAUSTED etcdserver: too many requests";

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From the port's own snapshot. {@code acceptance/etcd-mirror.sh} also restores that of a real etcd. */
+/** From the port's own snapshot. {@code acceptance/run etcd-mirror} also restores that of a real etcd. */
 @Timeout(120)
 class SnapshotRestoreTest {
     private static final String ALL = "key: '\\0' range_end: '\\0'";

@@ -25,7 +25,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One short seed for each machine of the mix. {@code acceptance/simulator-coverage.sh} runs hundreds. */
+/** One short seed for each machine of the mix. {@code acceptance/run simulator-coverage} runs hundreds. */
 @Tag("seeds")
 class VariedSeedsTest {
     private static final SimulationPlan VARIED = new SimulationPlan(new RaftFactory()).with(plan -> {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the node gives to the status page and to the alert rules. A browser runs in acceptance/status-page.sh. */
+/** What the node gives to the status page and to the alert rules. A browser runs in acceptance/run status-page. */
 @Timeout(60)
 class StatusPageTest {
     private static final long SECOND = 1_000_000_000L;

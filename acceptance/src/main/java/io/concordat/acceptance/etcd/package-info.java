@@ -1,0 +1,5 @@
+/** Clients for the scripts in {@code etcd}. */
+@NullMarked
+package io.concordat.acceptance.etcd;
+
+import org.jspecify.annotations.NullMarked;
