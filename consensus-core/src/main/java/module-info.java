@@ -48,6 +48,7 @@ module io.concordat.core {
             io.concordat.node,
             io.concordat.remote,
             io.concordat.services,
+            io.concordat.spring,
             io.concordat.storage;
     exports io.concordat.feed.internal to
             io.concordat.client,

@@ -1,5 +1,6 @@
 package io.concordat.services.limiter;
 
+import io.concordat.api.OutcomeException;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
@@ -85,6 +86,7 @@ public final class LocalLimiter implements AutoCloseable {
      * @param timeout how long to wait if the group must decide. After that, or on an interrupt, the call is {@link
      *     Verdict#UNAVAILABLE}; its tokens may still be taken
      * @throws IllegalStateException if no limit is stored for the name
+     * @throws OutcomeException for a refusal that does not pass by itself, such as {@code WRONG_IDENTITY}
      * @throws IllegalArgumentException for a cost below 1, a negative timeout, or a name that is empty or too long
      */
     public Verdict decide(String name, long cost, Duration timeout) {
@@ -98,7 +100,7 @@ public final class LocalLimiter implements AutoCloseable {
         if (verdict != null) {
             return verdict;
         }
-        return Thread.currentThread().isInterrupted() ? Verdict.UNAVAILABLE : await(decider.ask(name, cost), timeout);
+        return Thread.currentThread().isInterrupted() ? decider.unanswered(name) : ask(name, cost, timeout);
     }
 
     /** The cluster may have raised the limit for names. It is asked at most once a second, as callers choose names. */
@@ -116,25 +118,27 @@ public final class LocalLimiter implements AutoCloseable {
         }
     }
 
-    private static Verdict await(CompletableFuture<Verdict> verdict, Duration timeout) {
+    private Verdict ask(String name, long cost, Duration timeout) {
+        CompletableFuture<Verdict> verdict = decider.ask(name, cost);
         try {
             return verdict.get(Durations.nanos(timeout), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             if (Futures.cause(e) instanceof IllegalArgumentException tooLong) {
                 throw new IllegalArgumentException(tooLong.getMessage(), tooLong);
+            } else if (Futures.cause(e) instanceof OutcomeException refused) {
+                throw new OutcomeException(refused.outcome());
             }
             throw new IllegalStateException(Futures.cause(e).getMessage(), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             verdict.cancel(false);
-            return Verdict.UNAVAILABLE;
         } catch (TimeoutException e) {
             // A command with a short timeout goes on: its answer starts a reservation for the next calls.
             if (timeout.compareTo(PATIENCE) >= 0) {
                 verdict.cancel(false);
             }
-            return Verdict.UNAVAILABLE;
         }
+        return decider.unanswered(name);
     }
 
     /**

@@ -159,7 +159,11 @@ final class Acquisition {
                         return;
                     }
                     session.quietly(new LockCommand.Release(request.key(), owner, fence, number));
-                    fail(ErrorCode.LOCK_LOST, request.name() + " was lost before it was taken");
+                    if (LockFailedException.isLasting(failure)) {
+                        result.completeExceptionally(Futures.cause(failure));
+                    } else {
+                        fail(ErrorCode.LOCK_LOST, request.name() + " was lost before it was taken");
+                    }
                 });
     }
 

@@ -84,16 +84,29 @@ public final class Election implements AutoCloseable {
             } catch (InterruptedException e) {
                 LOG.debug("election {}: the candidacy has ended", name);
             } catch (LockFailedException e) {
-                if (!locks.isClosed()) {
-                    LOG.warn("election {}: cannot become a candidate, next try in {} ms", name, pause, e);
-                }
-                pause = Math.min(MAX_PAUSE_MILLIS, 2 * pause);
+                pause = pauseAfter(e, pause);
             }
             // An interrupt that the task has left behind must not cut the pause short.
             Thread.interrupted();
             pause(pause);
         }
         ended.complete(null);
+    }
+
+    /** Even a refused candidate tries again, so that it needs no restart once it has been given the right. */
+    private long pauseAfter(LockFailedException failure, long lastPause) {
+        if (LockFailedException.isLasting(failure)) {
+            LOG.error(
+                    "election {}: the cluster refuses this candidate ({}). It cannot lead until that is corrected.",
+                    name,
+                    failure.getMessage());
+            return MAX_PAUSE_MILLIS;
+        }
+        long pause = Math.min(MAX_PAUSE_MILLIS, 2 * lastPause);
+        if (!locks.isClosed()) {
+            LOG.warn("election {}: cannot become a candidate, next try in {} ms", name, pause, failure);
+        }
+        return pause;
     }
 
     private void lead(HeldLock held) {

@@ -1,9 +1,11 @@
 package io.concordat.services.lock;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.UserCode;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockOwner;
 import io.concordat.services.lock.LockMessages.LockReply;
@@ -14,9 +16,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** The time until which a hold is safe, and its renewal. All acquisitions of one owner share it. */
 final class HoldLease {
+    private static final Logger LOG = Logs.of(HoldLease.class);
+
     private final LockSession session;
     private final Bytes name;
     private final LockOwner owner;
@@ -145,7 +150,15 @@ final class HoldLease {
                 return;
             }
             LockOptions options = session.options();
-            boolean again = failure != null && failures < options.retryCount();
+            boolean lasting = LockFailedException.isLasting(failure);
+            if (lasting) {
+                LOG.warn(
+                        "The cluster refuses to renew the lock {} ({}). The lock ends with its lease unless the cause"
+                                + " is corrected before then.",
+                        name.toUtf8(),
+                        Futures.cause(failure).getMessage());
+            }
+            boolean again = failure != null && !lasting && failures < options.retryCount();
             synchronized (this) {
                 if (!ended) {
                     renewal = session.after(

@@ -256,7 +256,8 @@ public final class LockClient implements AutoCloseable {
 
     /**
      * The exclusive lock {@code name} as a Java lock: reentrant per thread, without conditions. If it was lost, {@link
-     * Lock#unlock} throws {@link IllegalMonitorStateException}.
+     * Lock#unlock} throws {@link IllegalMonitorStateException}. If waiting would close a cycle, a timed {@code
+     * tryLock} returns false at once, and {@code lock} throws {@link LockFailedException}.
      */
     public Lock asLock(String name) {
         return new ThreadLock(this, name, threadHolds);

@@ -1,8 +1,11 @@
 package io.concordat.services.lock;
 
+import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Setback;
 import io.concordat.services.lock.LockMessages.LockReply;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A lock that was not acquired, or is no longer held. */
 @SuppressWarnings("deprecation")
@@ -41,5 +44,12 @@ public final class LockFailedException extends io.concordat.services.lock.client
     @Override
     public List<LockReply.Step> cycle() {
         return cycle;
+    }
+
+    /** Whether {@code failure} of a future is a refusal that another attempt would get too. */
+    static boolean isLasting(@Nullable Throwable failure) {
+        return failure != null
+                && Futures.cause(failure) instanceof LockFailedException known
+                && Setback.of(known.code) == Setback.LASTING;
     }
 }

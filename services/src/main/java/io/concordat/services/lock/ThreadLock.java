@@ -58,8 +58,9 @@ final class ThreadLock implements Lock {
         }
     }
 
+    /** A caller of {@code tryLock} backs off when it gets false, and so dissolves a cycle. */
     private static void throwUnlessBusy(LockFailedException e) {
-        if (e.code() != ErrorCode.LOCK_BUSY) {
+        if (e.code() != ErrorCode.LOCK_BUSY && e.code() != ErrorCode.DEADLOCK) {
             throw e;
         }
     }

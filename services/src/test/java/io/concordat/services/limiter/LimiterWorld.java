@@ -3,6 +3,7 @@ package io.concordat.services.limiter;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.error.ErrorCode;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.TestMachine;
 import io.concordat.services.limiter.internal.Decider;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Local limiters and their group in virtual time. Both are the production classes; the network is simulated. */
@@ -57,6 +59,9 @@ final class LimiterWorld {
 
         @Nullable
         Verdict verdict;
+
+        @Nullable
+        Throwable failure;
     }
 
     LimiterWorld(int revision, RateLimit limit) {
@@ -97,6 +102,8 @@ final class LimiterWorld {
         boolean cutOff;
         boolean losesAnswers;
         boolean dead;
+        /** Stands for the checks of the engine. It returns null for a command that may be executed. */
+        Function<Bytes, @Nullable ErrorCode> refusal = command -> null;
 
         private final long oneWay;
         private final Decider decider;
@@ -151,6 +158,7 @@ final class LimiterWorld {
             }
             CompletableFuture<Verdict> asked = decider.ask(name, cost);
             CompletableFuture<Void> unused = asked.thenAccept(verdict -> answer(call, verdict, admittedByGroupAt));
+            CompletableFuture<Verdict> unusedSame = asked.whenComplete((verdict, failure) -> call.failure = failure);
             at(now + Decider.PATIENCE_NANOS, () -> {
                 if (asked.cancel(false) && call.verdict == null) {
                     answer(call, Verdict.UNAVAILABLE, -1);
@@ -189,6 +197,11 @@ final class LimiterWorld {
         }
 
         private void execute(Bytes command, CompletableFuture<Outcome> outcome) {
+            ErrorCode code = refusal.apply(command);
+            if (code != null) {
+                at(now + oneWay, () -> outcome.complete(new Outcome.Refused(code.name(), code.meaning())));
+                return;
+            }
             Bytes reply = group.apply(command);
             long admittedAt = reply.get(0) == 1 && reply.get(1) == 1 ? now : -1;
             at(now + oneWay, () -> {

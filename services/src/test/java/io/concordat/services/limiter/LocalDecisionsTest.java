@@ -3,12 +3,15 @@ package io.concordat.services.limiter;
 import static io.concordat.services.limiter.LimiterWorld.MILLI;
 import static io.concordat.services.limiter.LimiterWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.error.ErrorCode;
 import io.concordat.services.limiter.LimiterWorld.Call;
 import io.concordat.services.limiter.LimiterWorld.Client;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -175,5 +178,68 @@ class LocalDecisionsTest {
         Client client = world.client(MILLI);
         calls(world, client, 1, MILLI, 1);
         assertThat(admitted(calls(world, client, 900, 20 * MILLI, cost))).isEqualTo(2 * 420 / cost);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"WRONG_IDENTITY", "WRONG_CLUSTER", "WRONG_CONFIGURATION", "WRONG_VERSION", "FAILED"})
+    void aLastingRefusalIsThrownUntilTheGroupDecidesAgain(ErrorCode code) {
+        LimiterWorld world = new LimiterWorld(3, DAILY);
+        Client client = world.client(MILLI);
+        client.refusal = command -> command.toUtf8().contains(LimiterWorld.NAME) ? code : null;
+        assertThat(calls(world, client, 1, MILLI, 1).get(0).failure).hasMessageStartingWith(code.name());
+
+        client.cutOff = true;
+        for (int i = 0; i < 10; i++) {
+            world.runUntil(world.now + 2 * SECOND);
+            assertThatThrownBy(() -> client.call(1)).hasMessageStartingWith(code.name());
+        }
+        assertThat(client.call("other", 1).verdict).isEqualTo(Verdict.UNAVAILABLE);
+
+        client.cutOff = false;
+        client.refusal = command -> null;
+        world.runUntil(world.now + 4 * SECOND);
+        assertThat(admitted(calls(world, client, 1, MILLI, 1))).isOne();
+        client.cutOff = true;
+        world.runUntil(world.now + 2 * SECOND);
+        assertThat(client.call(1).verdict).isEqualTo(Verdict.UNAVAILABLE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NO_QUORUM", "BUSY", "NO_SPACE", "STATE_FULL", "SESSION_UNKNOWN"})
+    void aPassingFailureCountsAsAnOutage(ErrorCode code) {
+        LimiterWorld world = new LimiterWorld(3, DAILY);
+        Client client = world.client(MILLI);
+        client.refusal = command -> code;
+        assertThat(calls(world, client, 5, SECOND, 1)).allMatch(call -> call.verdict == Verdict.UNAVAILABLE);
+    }
+
+    @Test
+    void aRevokedKeyIsRefusedEvenForNewNamesWhileItCannotConnect() {
+        LimiterWorld world = new LimiterWorld(3, DAILY);
+        Client client = world.client(MILLI);
+        client.refusal = command -> ErrorCode.WRONG_IDENTITY;
+        calls(world, client, 1, SECOND, 1);
+        client.cutOff = true;
+        world.runUntil(world.now + 2 * SECOND);
+        assertThatThrownBy(() -> client.call("new", 1)).hasMessageStartingWith("WRONG_IDENTITY");
+    }
+
+    @Test
+    void aForbiddenNameDoesNotEndTheReservationsOfOthers() {
+        LimiterWorld world = new LimiterWorld(3, DAILY);
+        world.direct.store("*", RateLimit.of(2_000, Duration.ofSeconds(1))).join();
+        Client client = world.client(MILLI);
+        List<String> allowed = IntStream.range(0, 20).mapToObj(i -> "n" + i).toList();
+        allowed.forEach(name -> client.call(name, 1));
+        client.call("forbidden", 1);
+        world.runUntil(world.now + 100 * MILLI);
+
+        client.refusal = command -> command.toUtf8().contains("forbidden") ? ErrorCode.WRONG_IDENTITY : null;
+        world.runUntil(world.now + 5 * SECOND);
+        assertThat(allowed).allMatch(name -> client.call(name, 1).verdict == Verdict.ADMITTED);
+        assertThat(world.commands).isLessThan(60);
+        Call forbidden = client.call("forbidden", 1);
+        world.runUntil(world.now + 10 * MILLI);
+        assertThat(forbidden.failure).hasMessageStartingWith("WRONG_IDENTITY");
     }
 }

@@ -1,9 +1,11 @@
 package io.concordat.services.limiter.internal;
 
 import io.concordat.api.Outcome;
+import io.concordat.api.OutcomeException;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Setback;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.internal.NameLimit;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply;
@@ -70,9 +72,36 @@ public final class Decider {
         }
         if (link.inOutage(now)) {
             // Waiting callers would use up the threads of their program.
-            return Verdict.UNAVAILABLE;
+            return unanswered(name);
         }
         return tokens.refuses(cost, now) ? Verdict.OVER_LIMIT : null;
+    }
+
+    /** The verdict for a call that got no answer in time. Throws if the last answer was a lasting refusal. */
+    public Verdict unanswered(String name) {
+        LocalTokens tokens = tokens(name);
+        Outcome.Refused own = tokens.denial();
+        if (own != null) {
+            tokens.denied(own, clock.getAsLong());
+        }
+        RuntimeException denial = denial(tokens);
+        if (denial != null) {
+            throw denial;
+        }
+        return Verdict.UNAVAILABLE;
+    }
+
+    /** Null unless the name is refused for good. As an outage, that would admit every call under InOutage.ADMIT. */
+    private @Nullable RuntimeException denial(LocalTokens tokens) {
+        Outcome.Refused own = tokens.denial();
+        Outcome.Refused refusal = own != null ? own : link.denial();
+        if (!nameLimit.get().allows(tokens.name)) {
+            return wrongName(tokens.name);
+        } else if (refusal != null && refusal.code().equals(ErrorCode.NO_LIMIT.name())) {
+            return new IllegalStateException("no limit is stored for '" + tokens.name.toUtf8()
+                    + "': store one for this name or a prefix with LimiterClient.store or `concordat limit set`");
+        }
+        return refusal == null ? null : new OutcomeException(refusal);
     }
 
     private LocalTokens tokens(String name) {
@@ -95,8 +124,8 @@ public final class Decider {
     }
 
     /**
-     * Fails with {@link IllegalStateException} if the name has no limit, and with {@link IllegalArgumentException} if
-     * it has become too long. Cancel it to give up.
+     * Fails with {@link IllegalStateException} if the name has no limit, with {@link IllegalArgumentException} if it has
+     * become too long, and with {@link OutcomeException} for any other lasting refusal. Cancel it to give up.
      */
     public CompletableFuture<Verdict> ask(String name, long cost) {
         CompletableFuture<Verdict> verdict = new CompletableFuture<>();
@@ -118,7 +147,7 @@ public final class Decider {
             }
             tokens.refusals.ended();
             if (!(reply instanceof Decision decision)) {
-                undecided(tokens, reply, verdict);
+                undecided(tokens, cancelled == null ? lastingIn(outcome, reply) : null, verdict);
                 return;
             }
             CompletableFuture<Void> earlierRenewal = tokens.renewed();
@@ -151,13 +180,21 @@ public final class Decider {
         }
     }
 
-    private void undecided(LocalTokens tokens, @Nullable LimiterReply reply, CompletableFuture<Verdict> verdict) {
-        if (new LimiterReply.Refused(ErrorCode.NO_LIMIT).equals(reply)) {
-            verdict.completeExceptionally(new IllegalStateException("no limit is stored for '" + tokens.name.toUtf8()
-                    + "': store one for this name or a prefix with LimiterClient.store or `concordat limit set`"));
-        } else if (!nameLimit.get().allows(tokens.name)) {
-            // As an outage, it would admit every call of a program that has chosen InOutage.ADMIT.
-            verdict.completeExceptionally(wrongName(tokens.name));
+    /** A refusal comes from the group, or in a reply of the limiter. */
+    private static Outcome.@Nullable Refused lastingIn(Outcome outcome, @Nullable LimiterReply reply) {
+        return Setback.lastingIn(
+                reply instanceof LimiterReply.Refused no
+                        ? new Outcome.Refused(no.code().name(), no.code().meaning())
+                        : outcome);
+    }
+
+    private void undecided(LocalTokens tokens, Outcome.@Nullable Refused lasting, CompletableFuture<Verdict> verdict) {
+        if (lasting != null) {
+            tokens.denied(lasting, clock.getAsLong());
+        }
+        RuntimeException denial = denial(tokens);
+        if (denial != null) {
+            verdict.completeExceptionally(denial);
         } else {
             verdict.complete(Verdict.UNAVAILABLE);
         }

@@ -1,5 +1,6 @@
 package io.concordat.services.limiter.internal;
 
+import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.protocol.ClusterTime;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Decision;
@@ -44,6 +45,9 @@ final class LocalTokens {
     private volatile long pausedUntil;
     /** The last renewal has emptied the bucket. */
     private volatile boolean drained;
+
+    /** The lasting refusal of this name, until the group decides a call again. */
+    private volatile Outcome.@Nullable Refused denial;
 
     /** The size of the reservation at the group. */
     private long granted;
@@ -105,12 +109,23 @@ final class LocalTokens {
     synchronized void decided(long cost, Decision decision, long now) {
         usedAt = now;
         drained = false;
+        denial = null;
         mostRemaining = Math.max(mostRemaining, decision.remaining());
         boolean large = cost > (mostRemaining + cost) / Lease.MIN_COSTS_IN_BURST;
         if (decision.retryAfterNanos() >= 0 && (!large || refusals.flooded())) {
             missed = Math.min(MAX_WANTED, missed + Math.min(cost, MAX_WANTED));
             askUnlessPaused(now);
         }
+    }
+
+    /** Each call that gets the refusal counts as a use, so that the name is not forgotten while it has callers. */
+    synchronized void denied(Outcome.Refused refusal, long now) {
+        usedAt = now;
+        denial = refusal;
+    }
+
+    Outcome.@Nullable Refused denial() {
+        return denial;
     }
 
     /** The unspent tokens, usable or not. */
@@ -263,10 +278,20 @@ final class LocalTokens {
         return ended();
     }
 
-    /** The group does not know the kind of {@code request}. The same renewal is due again. */
-    synchronized void repeat(Renew.Share request) {
+    /** As {@link #answered}, after a lasting refusal. The reservation cannot even be returned, so it expires. */
+    synchronized @Nullable CompletableFuture<Void> forfeit(Outcome.Refused refusal, long now) {
+        denied(refusal, now);
+        tokens.set(0);
+        granted = 0;
+        inDoubt = null;
+        givingBack = false;
+        drained = false;
+        return ended();
+    }
+
+    /** {@code request} was not executed, and the caller will call {@link #request} again for the same renewal. */
+    void takeBack(Renew.Share request) {
         tokens.addAndGet(request.returned());
-        due.accept(this);
     }
 
     private @Nullable CompletableFuture<Void> ended() {

@@ -4,13 +4,17 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Setback;
 import io.concordat.services.internal.NameLimit;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Renewed;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Renew;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +38,9 @@ final class Renewer {
     private final Runnable wake;
     private final Supplier<NameLimit> nameLimit;
     private final ConcurrentLinkedQueue<LocalTokens> due = new ConcurrentLinkedQueue<>();
+    /** Parts of refused commands. Each is sent again as a command of its own. */
+    private final Queue<Queue<LocalTokens>> halves = new ConcurrentLinkedQueue<>();
+
     private final AtomicInteger inFlight = new AtomicInteger();
     /** Until then the group is taken to run engine revision 2, which has no {@link Lease}. */
     private volatile long leasesFrom;
@@ -55,20 +62,21 @@ final class Renewer {
 
     /** A command that changes nothing. */
     void probe() {
-        CompletableFuture<Outcome> unused = link.submit(new Renew(holder, 0, List.of()).encode());
+        link.probe(new Renew(holder, 0, List.of()).encode());
     }
 
     /** Returns whether it has sent a command. */
     boolean sendSome(long now) {
-        if (due.isEmpty() || inFlight.get() >= MAX_IN_FLIGHT) {
+        if ((due.isEmpty() && halves.isEmpty()) || inFlight.get() >= MAX_IN_FLIGHT) {
             return false;
         }
+        Queue<LocalTokens> next = Objects.requireNonNullElse(halves.poll(), due);
         boolean lease = now - leasesFrom >= 0;
         List<LocalTokens> some = new ArrayList<>();
         List<Renew.Share> requests = new ArrayList<>();
         int bytes = 0;
-        while (some.size() < LimiterRequest.MAX_RENEWALS && bytes < MAX_COMMAND_BYTES && !due.isEmpty()) {
-            LocalTokens tokens = due.remove();
+        while (some.size() < LimiterRequest.MAX_RENEWALS && bytes < MAX_COMMAND_BYTES && !next.isEmpty()) {
+            LocalTokens tokens = next.remove();
             Renew.Share request = tokens.request(now, lease);
             if (!nameLimit.get().allows(tokens.name)) {
                 // The group would refuse the whole command, with the renewals of all other names.
@@ -92,6 +100,11 @@ final class Renewer {
 
     private void ended(List<LocalTokens> some, List<Renew.Share> requests, Outcome outcome, boolean lease) {
         long now = clock.getAsLong();
+        Outcome.Refused lasting = Setback.lastingIn(outcome);
+        if (lasting != null) {
+            narrowDown(some, requests, lasting, now);
+            return;
+        }
         LimiterReply reply = reply(outcome);
         boolean unknownKind = lease && new LimiterReply.Refused(ErrorCode.MALFORMED).equals(reply);
         if (unknownKind) {
@@ -101,7 +114,8 @@ final class Renewer {
         for (int i = 0; i < some.size(); i++) {
             CompletableFuture<Void> done = null;
             if (unknownKind) {
-                some.get(i).repeat(requests.get(i));
+                some.get(i).takeBack(requests.get(i));
+                due.add(some.get(i));
             } else if (reply instanceof Renewed renewed && renewed.grants().size() == some.size()) {
                 done = some.get(i).answered(requests.get(i), renewed.grants().get(i), now);
             } else {
@@ -109,6 +123,20 @@ final class Renewer {
             }
             complete(done);
         }
+    }
+
+    /** One forbidden name fails its whole command. Halving finds that name, and renews all others on the way. */
+    private void narrowDown(List<LocalTokens> some, List<Renew.Share> requests, Outcome.Refused refusal, long now) {
+        if (some.size() <= 1) {
+            some.forEach(tokens -> complete(tokens.forfeit(refusal, now)));
+            return;
+        }
+        for (int i = 0; i < some.size(); i++) {
+            some.get(i).takeBack(requests.get(i));
+        }
+        int middle = some.size() / 2;
+        halves.add(new ArrayDeque<>(some.subList(0, middle)));
+        halves.add(new ArrayDeque<>(some.subList(middle, some.size())));
     }
 
     private static void complete(@Nullable CompletableFuture<Void> renewal) {

@@ -4,6 +4,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Setback;
 import io.concordat.services.ServiceLink;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,8 @@ final class WatchedLink {
     private volatile long since;
     /** Whether a command has ended without reaching the group since the last answer. */
     private volatile boolean failed;
+
+    private volatile Outcome.@Nullable Refused denial;
 
     WatchedLink(ServiceLink link, LongSupplier clock) {
         this.link = link;
@@ -53,6 +56,21 @@ final class WatchedLink {
                         .copy());
     }
 
+    /** Sends a command that concerns no name. If even that is refused, as for a revoked key, all names are. */
+    void probe(Bytes command) {
+        CompletableFuture<Void> unused = submit(command).thenAccept(outcome -> {
+            Outcome.Refused lasting = Setback.lastingIn(outcome);
+            if (lasting != null) {
+                denial = lasting;
+            }
+        });
+    }
+
+    /** The lasting refusal of a probe, until the group replies to any command. */
+    Outcome.@Nullable Refused denial() {
+        return denial;
+    }
+
     private synchronized void sent() {
         inFlight++;
         if (!waiting) {
@@ -66,6 +84,9 @@ final class WatchedLink {
         inFlight--;
         if (outcome == null) {
             return;
+        }
+        if (outcome instanceof Outcome.Reply) {
+            denial = null;
         }
         failed = outcome instanceof Outcome.Unknown
                 || (outcome instanceof Outcome.Refused refused && refused.code().equals(ErrorCode.NO_QUORUM.name()));
