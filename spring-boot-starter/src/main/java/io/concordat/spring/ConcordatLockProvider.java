@@ -102,9 +102,9 @@ public final class ConcordatLockProvider implements ExtensibleLockProvider {
         @Override
         protected void doUnlock() {
             fences.remove(holder, lease.fence());
-            Duration rest = lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - since);
+
             try {
-                if (!leases.release(lease, rest)) {
+                if (!leases.release(lease, restOf(lockConfiguration.getLockAtLeastFor()))) {
                     LOG.warn("The lock " + holder.name() + " ended before its job did, so another process may have"
                             + " run the job at the same time. Its lockAtMostFor is "
                             + lockConfiguration.getLockAtMostFor() + "; raise it if the job takes longer.");
@@ -115,14 +115,21 @@ public final class ConcordatLockProvider implements ExtensibleLockProvider {
             }
         }
 
+        private Duration restOf(Duration time) {
+            return time.minusNanos(System.nanoTime() - since);
+        }
+
+        /** Logs what it throws, because the scheduler of a keep-alive swallows exceptions. */
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration extension) {
             try {
-                if (leases.extend(lease, extension.getLockAtMostFor())) {
+                if (leases.extend(lease, extension.getLockAtMostFor(), restOf(lockConfiguration.getLockAtMostFor()))) {
                     return Optional.of(new Granted(extension, holder, lease));
                 }
             } catch (ClientException e) {
-                throw new LockException("Cannot extend the lock " + holder.name() + ": " + e.getMessage(), e);
+                String failure = "Cannot extend the lock " + holder.name() + ": " + e.getMessage();
+                LOG.warn(failure + ". When its lease ends, another process may run the job at the same time.");
+                throw new LockException(failure, e);
             }
             fences.remove(holder, lease.fence());
             return Optional.empty();

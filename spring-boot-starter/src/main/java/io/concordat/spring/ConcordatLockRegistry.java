@@ -2,12 +2,16 @@ package io.concordat.spring;
 
 import io.concordat.remote.ConcordatClient;
 import io.concordat.services.lock.LockClient;
+import io.concordat.spring.internal.DistributedLocks;
 import io.concordat.spring.internal.ReentrantLocks;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
-import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.integration.support.locks.ExpirableLockRegistry;
+import org.springframework.integration.support.locks.RenewableLockRegistry;
+import org.springframework.scheduling.TaskScheduler;
 
 /**
  * Keeps the locks of Spring Integration in a cluster. They are fair, reentrant per thread, and renewed in the
@@ -15,10 +19,13 @@ import org.springframework.integration.support.locks.LockRegistry;
  *
  * <p>A process that was paused or cut off can lose a lock, so pass {@link #fence} to the resource that the lock
  * protects. After a loss, {@code unlock} throws {@link IllegalMonitorStateException}, and so does an attempt to lock
- * again before that. An unreachable cluster or a deadlock is a {@link
- * io.concordat.services.lock.LockFailedException}. Thread-safe. It keeps nothing for locks that are not held.
+ * again before that. An unreachable cluster is a {@link io.concordat.services.lock.LockFailedException}. So is a
+ * deadlock, except that a timed {@code tryLock} returns false. Thread-safe.
+ *
+ * <p>Under Spring Integration 7 the locks are {@code DistributedLock}s. The interfaces are implemented without a type
+ * argument, so the bean fits both {@code LockRegistry<Lock>} and {@code LockRegistry<DistributedLock>}.
  */
-public final class ConcordatLockRegistry implements LockRegistry {
+public final class ConcordatLockRegistry implements ExpirableLockRegistry, RenewableLockRegistry {
     private final ReentrantLocks locks;
     private final String prefix;
 
@@ -44,7 +51,32 @@ public final class ConcordatLockRegistry implements LockRegistry {
      */
     @Override
     public Lock obtain(Object lockKey) {
-        return locks.named(name(lockKey));
+        return DistributedLocks.adapt(locks.named(name(lockKey)));
+    }
+
+    /** Does nothing, because the registry keeps nothing for locks that are not held. */
+    @Override
+    public void expireUnusedOlderThan(long age) {}
+
+    /**
+     * Keeps the lock until it is unlocked, even if it was acquired with a time to live.
+     *
+     * @throws IllegalMonitorStateException if this thread does not hold the lock, or has lost it
+     */
+    @Override
+    public void renewLock(Object lockKey) {
+        locks.renew(name(lockKey), null);
+    }
+
+    /** As {@link #renewLock(Object)}, but the lock is lost after {@code ttl}. Spring Integration 7 declares it. */
+    public void renewLock(Object lockKey, Duration ttl) {
+        locks.renew(name(lockKey), Objects.requireNonNull(ttl, "ttl"));
+    }
+
+    /** Makes the registry renew even those locks that get a time to live. It needs no thread of the scheduler. */
+    @Override
+    public void setRenewalTaskScheduler(TaskScheduler scheduler) {
+        locks.ignoreTtl();
     }
 
     /**

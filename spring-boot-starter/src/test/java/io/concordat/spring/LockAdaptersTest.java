@@ -8,35 +8,57 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.Concordat;
 import io.concordat.api.Node;
+import io.concordat.api.OutcomeException;
 import io.concordat.bytes.Bytes;
+import io.concordat.net.SecretFile;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
+import io.concordat.services.lock.Election;
 import io.concordat.services.lock.LockMessages.LockQuery;
 import io.concordat.services.lock.LockMessages.LockView;
+import io.concordat.spring.internal.DistributedLocks;
+import io.concordat.spring.internal.LockWithTtl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
+import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.integration.support.locks.RenewableLockRegistry;
 
 /** The adapters keep the contracts of ShedLock and of {@link Lock}. The tests share a node and use different names. */
 @Timeout(90)
@@ -89,6 +111,161 @@ class LockAdaptersTest {
                 .run(context -> assertThat(context)
                         .doesNotHaveBean(ConcordatLockProvider.class)
                         .doesNotHaveBean(ConcordatLockRegistry.class));
+    }
+
+    @SuppressWarnings("UnnecessaryMethodReference") // A wrapper is another object.
+    static class WrapsTheClass {
+        @Bean
+        LockProvider wrapper(ConcordatLockProvider plain) {
+            return plain::lock;
+        }
+
+        @Bean
+        LockRegistry registryWrapper(ConcordatLockRegistry plain) {
+            return plain::obtain;
+        }
+    }
+
+    @SuppressWarnings("UnnecessaryMethodReference") // A wrapper is another object.
+    static class WrapsTheInterface {
+        @Bean
+        ScheduledExecutorService timers() {
+            return Executors.newSingleThreadScheduledExecutor();
+        }
+
+        @Bean
+        @Primary
+        LockProvider wrapper(ExtensibleLockProvider plain, ScheduledExecutorService timers) {
+            return new KeepAliveLockProvider(plain, timers);
+        }
+
+        @Bean
+        LockRegistry registryWrapper(LockRegistry plain) {
+            return plain::obtain;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {WrapsTheClass.class, WrapsTheInterface.class})
+    void aBeanThatWrapsAnAdapterGetsItAndIsInjectedInItsPlace(Class<?> beans) {
+        application().withUserConfiguration(beans).run(context -> {
+            assertThat(context).hasSingleBean(ConcordatLockProvider.class).hasSingleBean(ConcordatLockRegistry.class);
+            assertThat(context.getBean(LockProvider.class)).isSameAs(context.getBean("wrapper"));
+            assertThat(context.getBean(LockRegistry.class)).isSameAs(context.getBean("registryWrapper"));
+        });
+    }
+
+    @Test
+    void aBeanThatWrapsAnotherProviderNeedsNoAdapter() {
+        application()
+                .withUserConfiguration(WrapsTheInterface.class)
+                .withBean(ExtensibleLockProvider.class, () -> configuration -> Optional.empty())
+                .run(context -> assertThat(context).doesNotHaveBean(ConcordatLockProvider.class));
+    }
+
+    @Test
+    void theRegistryCanHaveNamesOfItsOwn() {
+        application()
+                .withPropertyValues("concordat.locks.registry-prefix=flows/")
+                .run(context -> {
+                    assertThat(context.getBean(LockProvider.class).lock(job("report", HOUR, ZERO)))
+                            .isPresent();
+                    assertThat(context.getBean(ExpirableLockRegistry.class)
+                                    .obtain("report")
+                                    .tryLock())
+                            .isTrue();
+                    context.getBean(RenewableLockRegistry.class).renewLock("report");
+                    assertThat(locks("flows/report")).hasSize(1);
+                });
+    }
+
+    /** Has the methods of the interface in Spring Integration 7. */
+    interface DistributedLock extends Lock {
+        void lock(Duration ttl);
+
+        boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException;
+    }
+
+    @Test
+    void aLockWithATimeToLiveIsLostAfterIt() throws Exception {
+        DistributedLock lock = DistributedLocks.as(DistributedLock.class, (LockWithTtl) registry.obtain("ttl"));
+        assertThatThrownBy(() -> lock.lock(ZERO)).hasMessageContaining("must be positive");
+        lock.lock(Duration.ofMillis(1));
+        StarterTest.await(() -> locks("ttl").isEmpty());
+        assertThatThrownBy(() -> registry.renewLock("ttl")).hasMessageContaining("was lost");
+        assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+
+        assertThat(lock.tryLock(HOUR, HOUR)).isTrue();
+        registry.renewLock("ttl", Duration.ofMillis(1));
+        StarterTest.await(() -> locks("ttl").isEmpty());
+        assertThatThrownBy(lock::unlock).hasMessageContaining("was lost");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTimedTryLockBacksOutOfACycle(boolean ofRegistry) throws Exception {
+        Function<String, Lock> named = ofRegistry ? registry::obtain : client.locks()::asLock;
+        Lock mine = named.apply("mine");
+        Lock theirs = named.apply("theirs");
+        mine.lock();
+        FutureTask<Boolean> other = new FutureTask<>(() -> {
+            theirs.lock();
+            mine.lock();
+            mine.unlock();
+            theirs.unlock();
+            return true;
+        });
+        new Thread(other).start();
+        StarterTest.await(() -> locks("mine").get(0).waiting() == 1);
+
+        assertThat(theirs.tryLock(1, HOURS)).isFalse();
+        assertThatThrownBy(theirs::lock).hasMessageStartingWith("DEADLOCK");
+        mine.unlock();
+        assertThat(other.get()).isTrue();
+    }
+
+    /** The new jobs measure the outage: it lasts until their ordinary timeout has passed. */
+    @Test
+    void anExtensionOutlastsAnOutageInWhichNewJobsFailSideBySide() throws Exception {
+        SimpleLock running = lock("outage", HOUR, ZERO);
+        LockProvider withoutSession = new ConcordatLockProvider(client, "");
+        ExecutorService threads = Executors.newCachedThreadPool();
+        node.close();
+        Future<Optional<SimpleLock>> extension = threads.submit(() -> running.extend(Duration.ofHours(2), ZERO));
+        try {
+            // One after the other, these would take longer than the test may.
+            Callable<Optional<SimpleLock>> newJob = () -> withoutSession.lock(job("new", HOUR, ZERO));
+            assertThat(threads.invokeAll(Collections.nCopies(30, newJob)))
+                    .allSatisfy(each -> assertThatThrownBy(each::get).hasCauseInstanceOf(LockException.class));
+        } finally {
+            threads.shutdown();
+            node = Concordat.node(directory.resolve("node-1")).start();
+        }
+        assertThat(extension.get()).isPresent();
+        assertThat(lease("outage")).isEqualTo(Duration.ofHours(2));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aWithdrawnRightIsReportedAndNotWaitedOut(CapturedOutput log) throws Exception {
+        try (ConcordatAdmin admin = ConcordatAdmin.connect(directory.resolve("admin.toml"))) {
+            Path file = directory.resolve("restricted.toml");
+            SecretFile.create(file, admin.addClient("restricted", false));
+            try (ConcordatClient restricted = ConcordatClient.connect(file)) {
+                SimpleLock running = new ConcordatLockProvider(restricted, "")
+                        .lock(job("withdrawn", HOUR, ZERO))
+                        .orElseThrow();
+                admin.setRights("restricted", List.of());
+
+                assertThatThrownBy(() -> running.extend(HOUR, ZERO)).isInstanceOf(LockException.class);
+                assertThat(log).contains("Cannot extend the lock withdrawn: WRONG_IDENTITY");
+                assertThatThrownBy(() -> restricted.limiter("").decide("a", 1, HOUR))
+                        .isInstanceOf(OutcomeException.class)
+                        .hasMessageStartingWith("WRONG_IDENTITY");
+                Election unused = Election.join(restricted.locks(), "cron", leadership -> {});
+                StarterTest.await(() -> log.getAll().contains("refuses this candidate (WRONG_IDENTITY"));
+            }
+        }
     }
 
     @Test

@@ -20,8 +20,6 @@ import io.concordat.services.lock.LockProvider;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,7 +40,9 @@ public final class FixedLeases {
 
     private final Supplier<Group> group;
     private final AtomicLong acquisitions = new AtomicLong();
-    private @Nullable ClientSession newest;
+
+    /** Callers share the session even while it is being opened, so that none waits behind another. */
+    private @Nullable CompletableFuture<ClientSession> newest;
 
     /** A granted lock. */
     public record Lease(ClientSession session, Bytes name, LockOwner owner, long fence) {}
@@ -53,22 +53,15 @@ public final class FixedLeases {
 
     /** Empty if the lock is held, also by this thread. */
     public Optional<Lease> tryAcquire(String name, Duration time) {
-        try {
-            return tryAcquire(sessionFor(time), Bytes.utf8(name), time);
-        } catch (ClientException e) {
-            if (e.code() != ErrorCode.SESSION_UNKNOWN) {
-                throw e;
-            }
-            // An idle client may learn only from this refusal that its session was ended.
-            return tryAcquire(sessionFor(time), Bytes.utf8(name), time);
-        }
+        Deadline deadline = new Deadline(TIMEOUT);
+        return deadline.keepTrying(() -> tryAcquire(sessionFor(time, deadline), Bytes.utf8(name), time, deadline));
     }
 
-    private Optional<Lease> tryAcquire(ClientSession session, Bytes name, Duration time) {
+    private Optional<Lease> tryAcquire(ClientSession session, Bytes name, Duration time, Deadline deadline) {
         long number = acquisitions.incrementAndGet();
         LockOwner owner = LockOwner.self("job-" + number);
         LockCommand acquire = new LockCommand.Acquire(name, owner, LockNeed.EXCLUSIVE, nanos(time), 0, number);
-        Outcome outcome = send(session, acquire, TIMEOUT).join();
+        Outcome outcome = send(session, acquire, deadline.remaining()).join();
         if (outcome instanceof Outcome.Unknown) {
             // Otherwise a grant that nobody uses would block the job for the whole lease.
             var unused = send(session, new LockCommand.Abandon(name, owner, number), session.timeToLive());
@@ -76,14 +69,22 @@ public final class FixedLeases {
         return fenceIn(reply(outcome), ErrorCode.LOCK_BUSY).map(fence -> new Lease(session, name, owner, fence));
     }
 
-    /** Lets the lease end {@code time} from now. Returns false if it has ended already. */
-    public boolean extend(Lease lease, Duration time) {
+    /**
+     * Lets the lease end {@code time} from now. Returns false if it has ended already. Passing failures are waited out
+     * while the lease lasts, because ShedLock's keep-alive never extends a lock again after an exception.
+     *
+     * @param rest how much is left of the lease
+     */
+    public boolean extend(Lease lease, Duration time, Duration rest) {
         Duration life = lease.session().timeToLive();
         if (time.compareTo(life) > 0) {
             throw new IllegalArgumentException("the lock " + lease.name().toUtf8() + " cannot be extended by " + time
                     + ", because its session lasts only " + life + ". Acquire it with a longer lockAtMostFor.");
         }
-        return wasHeld(send(lease.session(), renewal(lease, time), TIMEOUT).join());
+        Deadline deadline = new Deadline(rest.isNegative() ? TIMEOUT : rest.plus(TIMEOUT));
+        return deadline.keepTrying(() -> lease.session().usable()
+                && wasHeld(send(lease.session(), renewal(lease, time), deadline.remaining())
+                        .join()));
     }
 
     /**
@@ -94,11 +95,8 @@ public final class FixedLeases {
         LockCommand command = delay.compareTo(Duration.ZERO) > 0
                 ? renewal(lease, delay)
                 : new LockCommand.Release(lease.name(), lease.owner(), lease.fence(), 0);
-        return wasHeld(send(lease.session(), command, lease.session().timeToLive())
-                .copy()
-                .completeOnTimeout(
-                        new Outcome.Unknown("no answer within " + TIMEOUT), TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
-                .join());
+        return wasHeld(new Deadline(TIMEOUT)
+                .await(send(lease.session(), command, lease.session().timeToLive())));
     }
 
     private static LockCommand renewal(Lease lease, Duration time) {
@@ -154,20 +152,30 @@ public final class FixedLeases {
     }
 
     /** A session that lasts at least as long as the lease. One that is replaced stays open for its own locks. */
-    private synchronized ClientSession sessionFor(Duration lease) {
-        ClientSession session = newest;
-        if (session != null && session.usable() && session.timeToLive().compareTo(lease) >= 0) {
-            return session;
-        }
+    private ClientSession sessionFor(Duration lease, Deadline deadline) {
         if (!(group.get() instanceof ClientGroup ours)) {
             throw new IllegalArgumentException("locks need sessions, which " + group.get() + " does not offer");
         }
         requireWithin(ours.client().longestSession(), lease);
-        Duration twice = lease.multipliedBy(2);
-        session = open(ours.client(), twice.compareTo(SHORTEST_SESSION) > 0 ? twice : SHORTEST_SESSION);
-        newest = session;
+        ClientSession session = deadline.await(shared(ours.client(), lease, deadline));
+        if (!suits(session, lease)) {
+            // Another caller has opened it for a shorter lease.
+            session = deadline.await(open(ours.client(), lease, deadline));
+        }
         requireWithin(session.timeToLive(), lease);
         return session;
+    }
+
+    private synchronized CompletableFuture<ClientSession> shared(
+            ClusterClient cluster, Duration lease, Deadline deadline) {
+        CompletableFuture<ClientSession> known = newest;
+        return known != null && (!known.isDone() || (!known.isCompletedExceptionally() && suits(known.join(), lease)))
+                ? known
+                : open(cluster, lease, deadline);
+    }
+
+    private static boolean suits(ClientSession session, Duration lease) {
+        return session.usable() && session.timeToLive().compareTo(lease) >= 0;
     }
 
     private static void requireWithin(Duration sessionLife, Duration lease) {
@@ -177,14 +185,15 @@ public final class FixedLeases {
         }
     }
 
-    private static ClientSession open(ClusterClient cluster, Duration life) {
-        try {
-            ClientSession session = cluster.openSession(life, TIMEOUT).join();
+    private synchronized CompletableFuture<ClientSession> open(
+            ClusterClient cluster, Duration lease, Deadline deadline) {
+        Duration twice = lease.multipliedBy(2);
+        Duration life = twice.compareTo(SHORTEST_SESSION) > 0 ? twice : SHORTEST_SESSION;
+        newest = cluster.openSession(life, deadline.remaining()).thenApply(session -> {
             // A session whose nonce was taken is not ended with its client, so its locks survive a shutdown.
             Bytes unused = session.nonce();
             return session;
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof ClientException reason ? reason : e;
-        }
+        });
+        return newest;
     }
 }

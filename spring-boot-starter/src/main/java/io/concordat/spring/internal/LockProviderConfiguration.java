@@ -12,6 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.core.Ordered;
 
 /** Provides ShedLock's locks. It comes last, so that the bean of another starter wins too. */
@@ -25,5 +26,16 @@ final class LockProviderConfiguration {
     @ConditionalOnMissingBean(LockProvider.class)
     ConcordatLockProvider concordatLockProvider(ConcordatClient client, LockProperties locks) {
         return new ConcordatLockProvider(client, locks.prefix());
+    }
+
+    @Bean
+    @Conditional(LockProviderWiring.class)
+    ConcordatLockProvider wrappedConcordatLockProvider(ConcordatClient client, LockProperties locks) {
+        return concordatLockProvider(client, locks);
+    }
+
+    @Bean
+    static LockProviderWiring concordatLockProviderWiring() {
+        return new LockProviderWiring();
     }
 }

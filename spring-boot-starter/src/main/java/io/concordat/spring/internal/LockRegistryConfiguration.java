@@ -3,6 +3,7 @@ package io.concordat.spring.internal;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.spring.ConcordatAutoConfiguration;
 import io.concordat.spring.ConcordatLockRegistry;
+import java.util.Objects;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -10,6 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.core.Ordered;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -23,6 +25,17 @@ final class LockRegistryConfiguration {
     @Bean
     @ConditionalOnMissingBean(LockRegistry.class)
     ConcordatLockRegistry concordatLockRegistry(ConcordatClient client, LockProperties locks) {
-        return new ConcordatLockRegistry(client, locks.prefix());
+        return new ConcordatLockRegistry(client, Objects.requireNonNullElse(locks.registryPrefix(), locks.prefix()));
+    }
+
+    @Bean
+    @Conditional(LockRegistryWiring.class)
+    ConcordatLockRegistry wrappedConcordatLockRegistry(ConcordatClient client, LockProperties locks) {
+        return concordatLockRegistry(client, locks);
+    }
+
+    @Bean
+    static LockRegistryWiring concordatLockRegistryWiring() {
+        return new LockRegistryWiring();
     }
 }

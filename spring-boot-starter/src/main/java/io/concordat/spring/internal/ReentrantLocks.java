@@ -11,10 +11,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Java locks whose holder enters again without asking the cluster, and only while its first grant is valid.
@@ -26,18 +27,71 @@ public final class ReentrantLocks {
     private final Supplier<LockClient> client;
     private final Map<ThreadAndLock, Entered> entered = new ConcurrentHashMap<>();
 
-    private record Entered(HeldLock held, int times) {}
+    private volatile boolean ignoresTtl;
+
+    /** {@code expiry}: releases the lock unless it is cancelled first; null for a lock without a time to live. */
+    private record Entered(HeldLock held, int times, @Nullable Future<?> expiry) {
+        Entered plus(int entries) {
+            return new Entered(held, times + entries, expiry);
+        }
+
+        /** Returns false if it is too late. */
+        boolean cancelExpiry() {
+            return expiry == null || expiry.cancel(false);
+        }
+    }
 
     public ReentrantLocks(Supplier<LockClient> client) {
         this.client = client;
     }
 
-    public Lock named(String name) {
+    public LockWithTtl named(String name) {
         return new Named(name);
     }
 
     public long fence(String name) {
         return own(name).held().fence();
+    }
+
+    /** From now on, locks with a time to live are kept until they are unlocked, as all others are. */
+    public void ignoreTtl() {
+        ignoresTtl = true;
+    }
+
+    /**
+     * Keeps the lock of this thread for {@code ttl} from now, or with null until it is unlocked. This needs no request,
+     * because the lease in the cluster is renewed in the background.
+     */
+    public void renew(String name, @Nullable Duration ttl) {
+        if (ttl != null) {
+            requirePositive(ttl);
+        }
+        if (!own(name).held().isHeld() || !limit(name, ttl)) {
+            throw new IllegalMonitorStateException("the lock " + name + " was lost before it was renewed");
+        }
+    }
+
+    /** Returns false if the earlier time to live has run out. */
+    private boolean limit(String name, @Nullable Duration ttl) {
+        Entered own = own(name);
+        if (!own.cancelExpiry()) {
+            return false;
+        }
+        Future<?> expiry = ttl == null || ignoresTtl ? null : releaseAfter(ttl, own.held());
+        entered.put(ThreadAndLock.current(name), new Entered(own.held(), own.times(), expiry));
+        return true;
+    }
+
+    private static Future<?> releaseAfter(Duration ttl, HeldLock held) {
+        CompletableFuture<HeldLock> due = new CompletableFuture<>();
+        CompletableFuture<Boolean> unused = due.thenCompose(HeldLock::releaseAsync);
+        return due.completeOnTimeout(held, TimeUnit.NANOSECONDS.convert(ttl), TimeUnit.NANOSECONDS);
+    }
+
+    private static void requirePositive(Duration ttl) {
+        if (ttl.compareTo(Duration.ZERO) <= 0) {
+            throw new IllegalArgumentException("the time to live of a lock must be positive, not " + ttl);
+        }
     }
 
     private Entered own(String name) {
@@ -48,7 +102,7 @@ public final class ReentrantLocks {
         return own;
     }
 
-    private final class Named implements Lock {
+    private final class Named implements LockWithTtl {
         private final String name;
 
         Named(String name) {
@@ -74,7 +128,42 @@ public final class ReentrantLocks {
 
         @Override
         public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-            return interruptibly(() -> client.get().tryAcquire(request().within(Duration.ofNanos(unit.toNanos(time)))));
+            try {
+                return interruptibly(
+                        () -> client.get().tryAcquire(request().within(Duration.ofNanos(unit.toNanos(time)))));
+            } catch (LockFailedException e) {
+                if (e.code() != ErrorCode.DEADLOCK) {
+                    throw e;
+                }
+                // The caller backs off, and so dissolves the cycle.
+                return false;
+            }
+        }
+
+        @Override
+        @SuppressWarnings("LockNotBeforeTry") // The caller unlocks it.
+        public void lock(Duration ttl) {
+            requirePositive(ttl);
+            lock();
+            limitEntry(ttl);
+        }
+
+        @Override
+        public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
+            requirePositive(ttl);
+            boolean locked = tryLock(TimeUnit.NANOSECONDS.convert(waitTime), TimeUnit.NANOSECONDS);
+            if (locked) {
+                limitEntry(ttl);
+            }
+            return locked;
+        }
+
+        /** An inner entry must not limit a lock that the outer code has taken without a time to live. */
+        private void limitEntry(Duration ttl) {
+            Entered own = own(name);
+            if (own.times() == 1 || own.expiry() != null) {
+                limit(name, ttl);
+            }
         }
 
         /** The owner that the client's blocking calls use, so that a deadlock between both kinds of lock is found. */
@@ -97,7 +186,7 @@ public final class ReentrantLocks {
         }
 
         private boolean enter(Optional<HeldLock> grant) {
-            grant.ifPresent(held -> entered.put(ThreadAndLock.current(name), new Entered(held, 1)));
+            grant.ifPresent(held -> entered.put(ThreadAndLock.current(name), new Entered(held, 1, null)));
             return grant.isPresent();
         }
 
@@ -110,7 +199,7 @@ public final class ReentrantLocks {
                 throw new IllegalMonitorStateException(
                         "the lock " + name + " was lost; unlock it before locking again");
             }
-            entered.put(ThreadAndLock.current(name), new Entered(own.held(), own.times() + 1));
+            entered.put(ThreadAndLock.current(name), own.plus(1));
             return true;
         }
 
@@ -119,9 +208,10 @@ public final class ReentrantLocks {
             Entered own = own(name);
             boolean last = own.times() == 1;
             if (last) {
+                own.cancelExpiry();
                 entered.remove(ThreadAndLock.current(name));
             } else {
-                entered.put(ThreadAndLock.current(name), new Entered(own.held(), own.times() - 1));
+                entered.put(ThreadAndLock.current(name), own.plus(-1));
             }
             if (!(last ? release(own.held()) : own.held().isHeld())) {
                 throw new IllegalMonitorStateException("the lock " + name + " was lost before it was unlocked");

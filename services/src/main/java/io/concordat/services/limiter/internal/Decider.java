@@ -124,8 +124,8 @@ public final class Decider {
     }
 
     /**
-     * Fails with {@link IllegalStateException} if the name has no limit, with {@link IllegalArgumentException} if it has
-     * become too long, and with {@link OutcomeException} for any other lasting refusal. Cancel it to give up.
+     * Fails with {@link IllegalStateException} if the name has no limit, with {@link IllegalArgumentException} if it
+     * has become too long, and with {@link OutcomeException} for any other lasting refusal. Cancel it to give up.
      */
     public CompletableFuture<Verdict> ask(String name, long cost) {
         CompletableFuture<Verdict> verdict = new CompletableFuture<>();
