@@ -3,6 +3,7 @@ package io.concordat.client;
 import static io.concordat.client.ClientFixture.submit;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.error.ErrorCode;
 import java.time.Duration;
@@ -158,5 +159,24 @@ class SessionControlTest {
         world.runtime.run(Duration.ofMillis(302));
         assertThat(closed).isCompleted();
         assertThat(a).isDone();
+    }
+
+    @Test
+    void aSessionThatIsClosedBeforeItOpensStillExecutesItsCommands() {
+        nodes.opens = false;
+        ClientSession session =
+                ServiceContext.of(world.client).startSession(ClientFixture.TTL, ClientSession.Listener.NONE);
+        CompletableFuture<Outcome> outcome = submit(session, "a");
+        CompletableFuture<Void> closed = session.close(ClientFixture.LONG);
+        world.settle();
+        nodes.accept(nodes.next());
+        world.settle();
+        assertThat(session.usable()).isFalse();
+        nodes.execute(nodes.next());
+        world.settle();
+        nodes.accept(nodes.next());
+        world.settle();
+        assertThat(outcome).isCompletedWithValueMatching(Outcome.Reply.class::isInstance);
+        assertThat(closed).isCompleted();
     }
 }

@@ -70,5 +70,31 @@ final class LeaderRouting implements Routing {
     }
 
     @Override
+    public long patience(long bytesInFlight) {
+        return 0;
+    }
+
+    @Override
+    public boolean givesReceipts() {
+        return false;
+    }
+
+    @Override
+    public boolean onlyLeaderAnswers() {
+        return true;
+    }
+
+    @Override
+    public boolean provesNothingHappened(Answer.Failure failure) {
+        return failure.nothingHappened() || failure.isFinal();
+    }
+
+    /** A late answer may come from a former leader. */
+    @Override
+    public boolean showsWhoServes(boolean newest) {
+        return newest;
+    }
+
+    @Override
     public void stop() {}
 }

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * when f+1 voters have sent it.
  */
 final class QuorumRouting implements Routing {
+    /** The rate at which a group is expected to agree on commands at least. */
+    private static final long SLOWEST_BYTES_PER_SECOND = 128 << 10;
+
     private final ClientContext context;
     private final NodeConnections connections;
     private final WakeUp pump;
@@ -117,6 +120,40 @@ final class QuorumRouting implements Routing {
         if (awaited.test(answer)) {
             quorum.received(from.node(), answer).forEach(agreed -> accept.accept(quorum, agreed));
         }
+    }
+
+    /**
+     * All members hold a late bundle, and replace a primary that does not order it. A copy would only fill the links,
+     * so large bundles get more time.
+     */
+    @Override
+    public long patience(long bytesInFlight) {
+        return Math.min(
+                3 * context.setup.timeouts().attempt(), bytesInFlight / SLOWEST_BYTES_PER_SECOND * 1_000_000_000L);
+    }
+
+    @Override
+    public boolean givesReceipts() {
+        return true;
+    }
+
+    @Override
+    public boolean onlyLeaderAnswers() {
+        return false;
+    }
+
+    /**
+     * Every member accepts bundles, so one bundle may be in the log twice. A final refusal of the second log entry says
+     * nothing about the first.
+     */
+    @Override
+    public boolean provesNothingHappened(Answer.Failure failure) {
+        return failure.nothingHappened();
+    }
+
+    @Override
+    public boolean showsWhoServes(boolean newest) {
+        return true;
     }
 
     @Override

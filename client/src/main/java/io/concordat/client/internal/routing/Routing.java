@@ -43,6 +43,24 @@ public interface Routing {
     void received(
             GroupConnection from, Answer answer, Predicate<Answer> awaited, BiConsumer<GroupConnection, Answer> accept);
 
+    /** How many nanoseconds more than one attempt a session waits for a bundle before it sends a copy. */
+    long patience(long bytesInFlight);
+
+    /** Whether the voters can prove a reply until it is acknowledged. */
+    boolean givesReceipts();
+
+    /**
+     * Whether results and events come in order from the node that gets the commands. If not, they also come from voters
+     * that get none, so a session must identify itself to them.
+     */
+    boolean onlyLeaderAnswers();
+
+    /** Whether no command of a bundle with this answer was or will be executed, so its numbers may be used again. */
+    boolean provesNothingHappened(Answer.Failure failure);
+
+    /** Whether a success shows where to send the next request. {@code newest}: it answers the newest request. */
+    boolean showsWhoServes(boolean newest);
+
     /** The epoch has ended, and the sessions send their bundles again. */
     void stop();
 }

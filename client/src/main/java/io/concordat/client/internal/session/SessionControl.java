@@ -7,13 +7,16 @@ import io.concordat.client.ClientException;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.routing.LeaderFinder;
+import io.concordat.client.internal.session.SessionState.Event;
 import io.concordat.error.ErrorCode;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Opens, renews and closes one session. One of these requests is in flight at a time, and all are idempotent. Confined
- * to the loop, except {@link #closing}, {@link #nonce} and the futures.
+ * to the loop, except {@link #state()}, {@link #askToClose}, {@link #nonce} and the futures.
  */
 final class SessionControl {
     private static final int RENEWALS_PER_TIME_TO_LIVE = 3;
@@ -31,9 +34,7 @@ final class SessionControl {
     private Bundle.@Nullable Identity identity;
     volatile Bytes nonce = Bytes.EMPTY;
     boolean resumes;
-    boolean isOpen;
-    /** Whether the group has renewed the session for this client. Opening an existing session does not renew it. */
-    private boolean confirmed;
+    private final AtomicReference<SessionState> state = new AtomicReference<>(SessionState.NEW);
     /** The highest number of an executed KEEP_ALIVE. */
     private long keepAlives;
 
@@ -44,11 +45,8 @@ final class SessionControl {
     private Bundle.@Nullable Kind underWay;
     private @Nullable GroupConnection asked;
     private long giveUpAt = Long.MAX_VALUE;
-    volatile boolean closing;
     /** The session closes because its client does; see {@code unless_saved} in {@code client.proto}. */
     boolean closeIsOptional;
-    /** Whether an OPEN has left, so that the group may have this session. */
-    boolean announced;
 
     private long unacknowledgedBytes;
     private long acknowledgeAt = Long.MAX_VALUE;
@@ -60,19 +58,52 @@ final class SessionControl {
         this.openBy = openBy;
     }
 
+    SessionState state() {
+        return Objects.requireNonNull(state.get());
+    }
+
+    /** Returns the state before the event. */
+    private SessionState take(Event event) {
+        return state.getAndUpdate(present -> present.after(event));
+    }
+
+    /** Returns whether this is the first such call. CLOSE is due only after {@link #closeBy}. */
+    boolean askToClose() {
+        return !take(Event.CLOSE_ASKED).isClosing();
+    }
+
+    /** The first invariant of a running session that does not hold, or null. */
+    @Nullable
+    String brokenInvariant(boolean commandsInFlight) {
+        SessionState now = state();
+        if (!now.isRegistered() && (commandsInFlight || keepAliveDue)) {
+            return "commands and renewals wait until the group has the session";
+        }
+        if (underWay != null && (underWay == Bundle.Kind.OPEN) != now.awaitsGrant()) {
+            return "OPEN is the only request before the grant, and is not sent after it";
+        }
+        if (!now.isClosing() && (underWay == Bundle.Kind.CLOSE || closeBy != Long.MAX_VALUE)) {
+            return "a session stops accepting commands before CLOSE is due";
+        }
+        if (underWay != null && (asked == null || giveUpAt == Long.MAX_VALUE)) {
+            return "a request in flight has a connection and a deadline";
+        }
+        return now.isRegistered() && keepAliveAt == Long.MAX_VALUE ? "an open session has a next renewal" : null;
+    }
+
     /**
      * The group refuses to open a session with a longer life, and a new epoch may have lowered that limit. The life is
      * never raised again, because any OPEN that has left may be the one that is executed.
      */
     void limitLife(long nanos) {
-        if (!isOpen) {
+        if (state().awaitsGrant()) {
             timeToLive = Math.min(timeToLive, nanos);
         }
     }
 
     /** From the answer to OPEN. It is 0 before engine revision 4, where the answer names no time. */
     void granted(long nanos) {
-        if (!isOpen && nanos > 0) {
+        if (state().awaitsGrant() && nanos > 0) {
             timeToLive = nanos;
         }
     }
@@ -113,7 +144,7 @@ final class SessionControl {
         if (as == null || underWay != null) {
             return null;
         }
-        if (!isOpen) {
+        if (state().awaitsGrant()) {
             return Bundle.open(as, nonce, timeToLive, context::sign);
         }
         if (closeBy != Long.MAX_VALUE && window.isEmpty()) {
@@ -126,7 +157,7 @@ final class SessionControl {
 
     void sent(GroupConnection to, Bundle.Kind kind) {
         underWay = kind;
-        announced = true;
+        take(Event.SENT);
         asked = to;
         giveUpAt = context.now() + context.setup.timeouts().attempt();
         if (kind == Bundle.Kind.KEEP_ALIVE) {
@@ -141,16 +172,16 @@ final class SessionControl {
     }
 
     boolean waiting() {
-        return underWay == null && (!isOpen || keepAliveDue || closeBy != Long.MAX_VALUE);
+        return underWay == null && (state().awaitsGrant() || keepAliveDue || closeBy != Long.MAX_VALUE);
     }
 
     void keepAliveNow() {
-        keepAliveDue = isOpen;
+        keepAliveDue = state().isRegistered();
     }
 
     /** As soon as a command waits for its result. */
     void keepAliveWithCommands() {
-        keepAliveDueWithCommands = isOpen;
+        keepAliveDueWithCommands = state().isRegistered();
     }
 
     /** Returns whether the session is now closed. */
@@ -162,7 +193,9 @@ final class SessionControl {
             }
             // Another client of this session has used the number, so the session was not renewed for this one.
             keepAliveDue |= number > keepAlives + 1;
-            confirmed |= number == keepAlives + 1;
+            if (number == keepAlives + 1) {
+                take(Event.RENEWED);
+            }
             keepAlives = number;
         }
         if (expected) {
@@ -171,13 +204,12 @@ final class SessionControl {
             nothingUnderWay();
             keepAliveDue = another;
         }
-        if (kind == Bundle.Kind.OPEN.ordinal() && !isOpen) {
-            isOpen = true;
-            confirmed = !resumes;
+        if (kind == Bundle.Kind.OPEN.ordinal() && state().awaitsGrant()) {
+            take(resumes ? Event.TAKEN_OVER : Event.GRANTED);
             keepAliveDue = resumes;
             keepAliveAt = context.now() + timeToLive / RENEWALS_PER_TIME_TO_LIVE;
         }
-        if (confirmed && !opened.isDone()) {
+        if (state().isConfirmed() && !opened.isDone()) {
             context.deliver(() -> opened.complete(null));
         }
         return expected && kind == Bundle.Kind.CLOSE.ordinal();
@@ -225,24 +257,25 @@ final class SessionControl {
     /** The reason to end the session if its time to open or to close is up, else null. */
     @Nullable
     ErrorCode late(long now) {
-        if (!confirmed && openBy <= now) {
+        if (!state().isConfirmed() && openBy <= now) {
             return asked == null ? ErrorCode.NO_QUORUM : ErrorCode.TIMEOUT;
         }
         return closeBy <= now ? ErrorCode.TIMEOUT : null;
     }
 
     long nextMoment() {
-        long opening = confirmed ? keepAliveAt : openBy;
+        long opening = state().isConfirmed() ? keepAliveAt : openBy;
         return Math.min(Math.min(opening, closeBy), Math.min(giveUpAt, acknowledgeAt));
     }
 
     /** Returns whether the listener must be notified of the loss. */
     boolean end(Outcome.Refused why) {
+        SessionState before = take(Event.ENDED);
         ErrorCode code = ErrorCode.of(why.code()).orElse(ErrorCode.INTERNAL);
         if (!opened.isDone()) {
             context.deliver(() -> opened.completeExceptionally(new ClientException(code, why.message())));
         }
         context.deliver(() -> closed.complete(null));
-        return isOpen && !closing;
+        return before.isRegistered() && !before.isClosing();
     }
 }

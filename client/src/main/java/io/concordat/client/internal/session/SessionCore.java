@@ -39,9 +39,6 @@ public final class SessionCore {
     /** An acknowledgement deletes the receipt, which the owner of a session may still want to fetch. */
     private static final long RECEIPT_NANOS = 5_000_000_000L;
 
-    /** The rate at which a PBFT group is expected to agree on commands at least. */
-    private static final long SLOWEST_BYTES_PER_SECOND = 128 << 10;
-
     /** Who uses a session. */
     public enum Use {
         /** A caller that has waited for it to open. */
@@ -128,7 +125,7 @@ public final class SessionCore {
     }
 
     public boolean usable() {
-        return ended == null && !control.closing;
+        return ended == null && !control.state().isClosing();
     }
 
     public CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
@@ -137,7 +134,7 @@ public final class SessionCore {
         if (!CommandWindow.fits(command, limits) && (!refresh.mayChangeLimits() || size > limits.pendingBytes())) {
             return CompletableFuture.completedFuture(CommandWindow.tooLong(command, limits));
         }
-        if (control.closing) {
+        if (control.state().isClosing()) {
             return refused(ErrorCode.SESSION_UNKNOWN, "the session was closed");
         }
         if (held.addAndGet(size) > limits.pendingBytes()) {
@@ -174,7 +171,7 @@ public final class SessionCore {
     }
 
     public CompletableFuture<Void> close(Duration timeout) {
-        control.closing = true;
+        control.askToClose();
         long deadline = context.deadline(timeout);
         context.loop.execute(() -> {
             control.closeBy(deadline);
@@ -241,11 +238,10 @@ public final class SessionCore {
 
     /** The client closes. Returns whether this session ends with it. */
     public boolean leave(long deadline) {
-        if (!control.closing && (handedOver || control.resumes)) {
+        if (!control.state().isClosing() && (handedOver || control.resumes)) {
             return false;
         }
-        control.closeIsOptional |= !control.closing;
-        control.closing = true;
+        control.closeIsOptional |= control.askToClose();
         control.closeBy(deadline);
         pump();
         return true;
@@ -283,14 +279,14 @@ public final class SessionCore {
     public void pump() {
         Outcome.Refused end = ended;
         // CLOSE must not overtake a command that was submitted before it.
-        if (!delivery.isUnderWay() || end != null || control.closing) {
+        if (!delivery.isUnderWay() || end != null || control.state().isClosing()) {
             submissions.drain(this::enqueue);
         }
         if (end != null) {
             delivery.deliver(window.abandon(end));
             return;
         }
-        if (control.closing && !control.announced && window.isEmpty()) {
+        if (control.state() == SessionState.CLOSING_NEW && window.isEmpty()) {
             end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session was closed"));
             return;
         }
@@ -314,6 +310,12 @@ public final class SessionCore {
             checkLimits();
         }
         rearm();
+        assert brokenInvariant() == null
+                : "a session in the state " + control.state() + " breaks: " + brokenInvariant();
+    }
+
+    private @Nullable String brokenInvariant() {
+        return ended == null ? control.brokenInvariant(!inFlight.isEmpty()) : null;
     }
 
     /** The cluster may have raised the limit since this client has last heard from it. */
@@ -335,8 +337,10 @@ public final class SessionCore {
     }
 
     private void sendWhatIsDue() {
-        boolean commands =
-                control.isOpen && !goBack && pipeline.hasRoom(inFlight.size(), context.now()) && window.hasUnsent();
+        boolean commands = control.state().isRegistered()
+                && !goBack
+                && pipeline.hasRoom(inFlight.size(), context.now())
+                && window.hasUnsent();
         Bundle due = control.due(window, use == Use.RECEIPT ? 0 : window.acknowledged(), events.acknowledged());
         if (!commands && due == null) {
             return;
@@ -358,7 +362,7 @@ public final class SessionCore {
             Bundle bundle = next.unanswered() != null ? next.unanswered() : sign(next);
             int bytes = bundle.encoded().length();
             bytesInFlight += bytes;
-            long giveUpAt = giveUpAt() + patience();
+            long giveUpAt = giveUpAt() + router.routing().patience(bytesInFlight);
             inFlight.add(new SentBundle(leader, bundle, context.now(), giveUpAt, false));
             flow.sent(bytes);
             pipeline.sent(context.now());
@@ -377,17 +381,6 @@ public final class SessionCore {
                 context::sign);
     }
 
-    /**
-     * Under PBFT all members hold a late bundle, and replace a primary that does not order it. A copy would only fill
-     * the links, so large bundles get more time.
-     */
-    private long patience() {
-        long longest = context.setup.replies().everyMember()
-                ? 3 * context.setup.timeouts().attempt()
-                : 0;
-        return Math.min(longest, bytesInFlight / SLOWEST_BYTES_PER_SECOND * 1_000_000_000L);
-    }
-
     private Frame frame(Bundle bundle, long deadline) {
         return Messages.bundle(context.setup.group(), bundle, context.timeoutMillis(deadline));
     }
@@ -397,7 +390,7 @@ public final class SessionCore {
     }
 
     public void answered(GroupConnection from, Answer answer) {
-        boolean receipts = use != Use.ON_DEMAND && context.setup.replies().everyMember();
+        boolean receipts = use != Use.ON_DEMAND && router.routing().givesReceipts();
         control.received(storedBytes(answer), receipts ? RECEIPT_NANOS : ACKNOWLEDGE_NANOS);
         try {
             if (answer instanceof Answer.Results results) {
@@ -406,7 +399,7 @@ public final class SessionCore {
                 answered(from, reply);
             } else if (answer instanceof Answer.SessionEvents more
                     && !events.accept(more.first(), more.events())
-                    && from.node() != GroupConnection.ALL_MEMBERS) {
+                    && router.routing().onlyLeaderAnswers()) {
                 // Earlier events are missing. The node sends them again after the session reconnects.
                 from.drop(ErrorCode.CONNECTION_LOST.name(), "events are missing");
             }
@@ -463,11 +456,7 @@ public final class SessionCore {
             if (sent.connection() == from && sent.first() == results.first()) {
                 giveUp(sent);
                 ErrorCode code = results.failure().error();
-                // Under PBFT every member accepts bundles, so one bundle may be in the log twice. An answer from the
-                // second log entry says nothing about the first.
-                boolean once = from.node() != GroupConnection.ALL_MEMBERS;
-                if (results.failure().nothingHappened()
-                        || (once && results.failure().isFinal())) {
+                if (router.routing().provesNothingHappened(results.failure())) {
                     window.nothingHappened(sent.first(), certainCount(sent));
                 }
                 if (code == ErrorCode.BUSY || code == ErrorCode.GAP) {
@@ -530,9 +519,11 @@ public final class SessionCore {
                 return;
             }
             failed(from, reply.failure(), reply.failure().error());
-        } else if (from.node() != GroupConnection.ALL_MEMBERS && reply.failure().error() == ErrorCode.NOT_LEADER) {
+        } else if (router.routing().onlyLeaderAnswers() && reply.failure().error() == ErrorCode.NOT_LEADER) {
             unsubscribed(from, reply.failure());
-        } else if (reply.failure().error() == ErrorCode.SESSION_UNKNOWN && control.isOpen && inFlight.isEmpty()) {
+        } else if (reply.failure().error() == ErrorCode.SESSION_UNKNOWN
+                && control.state().isRegistered()
+                && inFlight.isEmpty()) {
             // An administrator has ended the session. A bundle in flight gets an answer of its own, which says more.
             failed(from, reply.failure(), ErrorCode.SESSION_UNKNOWN);
         }
@@ -546,11 +537,11 @@ public final class SessionCore {
         }
     }
 
-    /** {@code newest}: whether this answers the newest request. Late answers do not show who leads now. */
+    /** {@code newest}: whether this answers the newest request. */
     private void succeeded(GroupConnection from, boolean newest) {
         failures = 0;
         lastRefusal = null;
-        if (newest || from.node() == GroupConnection.ALL_MEMBERS) {
+        if (router.routing().showsWhoServes(newest)) {
             router.finder.leads(from.node());
         }
         flow.succeeded();
@@ -599,7 +590,7 @@ public final class SessionCore {
     public void identify() {
         if (awaitsEvents) {
             control.keepAliveNow();
-        } else if (context.setup.replies().everyMember()) {
+        } else if (!router.routing().onlyLeaderAnswers()) {
             control.keepAliveWithCommands();
         }
     }
@@ -640,7 +631,7 @@ public final class SessionCore {
         ErrorCode late = control.late(now);
         if (late == null) {
             pump();
-        } else if (control.closing) {
+        } else if (control.state().isClosing()) {
             end(new Outcome.Refused(ErrorCode.NO_QUORUM.name(), context.errors.explain("the session was closed")));
         } else if (use == Use.ON_DEMAND) {
             // All its commands have expired. One that is submitted just now continues in a new session.
@@ -675,7 +666,7 @@ public final class SessionCore {
                     : new Outcome.Refused(otherwise.name(), context.errors.explain(message));
         }
         String why = busy.error() == ErrorCode.SESSION_LIMIT ? "too many sessions (SESSION_LIMIT)" : busy.text();
-        if (busy.error() != ErrorCode.NO_SPACE && !control.isOpen) {
+        if (busy.error() != ErrorCode.NO_SPACE && !control.state().isRegistered()) {
             Limits limits = context.setup.limits();
             why = "no session was opened (limits.sessions is " + limits.sessions() + ", limits.sessions-per-client is "
                     + limits.sessionsPerClient() + "): " + why;
