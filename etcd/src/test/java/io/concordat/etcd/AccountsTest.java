@@ -78,6 +78,19 @@ class AccountsTest {
                 .containsExactly("\0..b", "k..");
     }
 
+    @Test
+    void anImportedRoleKeepsTwoPermissionsForOneRange() {
+        new StoreBuilder(state, 1 << 20, ByteString.copyFrom(new byte[Accounts.SECRET_BYTES]))
+                .role(
+                        Texts.parse(
+                                StoredRole.getDefaultInstance(),
+                                "name: 'both' permissions { permType: READ key: 'k' } permissions { permType: WRITE key: 'k' }"));
+        open();
+        enable();
+        changes("grant_role { user: 'u' role: 'both' }");
+        assertThat(as("u", "put { key: 'k' prev_kv: true }")).isEqualTo("ok");
+    }
+
     private String run(StoreCommand.Builder command) {
         try {
             Bytes reply = store.apply(new Sent(Protobuf.encode(command), index, revision));

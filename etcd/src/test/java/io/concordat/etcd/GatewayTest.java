@@ -144,7 +144,7 @@ class GatewayTest {
         }
         assertThat(post("/v3/lease/revoke", "{'ID':1}")).startsWith("404").endsWith("'code':5}");
         assertThat(post("/v3/auth/authenticate", "{'name':'a'}"))
-                .startsWith("412")
+                .startsWith("400")
                 .endsWith("'code':9}");
         assertThat(post("/v3/cluster/member/add", "{}")).startsWith("501").endsWith("'code':12}");
         assertThat(post("/v3/kv/range", null)).startsWith("405");

@@ -13,6 +13,7 @@ import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import io.concordat.etcd.internal.wire.Store.StoreReply;
 import io.concordat.etcd.internal.wire.StoredAccounts.AccountChange;
 import io.concordat.etcd.internal.wire.StoredAccounts.Sender;
+import io.concordat.etcd.internal.wire.Watch.WatchRequest;
 import io.concordat.etcd.internal.wire.Watch.WatchResponse;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -35,6 +36,8 @@ class UsersTest {
     private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
     private static final String NO_USER = "INVALID_ARGUMENT etcdserver: user name is empty";
     private static final String BAD_TOKEN = "UNAUTHENTICATED etcdserver: invalid auth token";
+    private static final String LOG_IN_AGAIN =
+            "UNAVAILABLE concordat: the login of this call is outdated; log in and call again";
     private static final String WRONG_PASSWORD =
             "INVALID_ARGUMENT etcdserver: authentication failed, invalid user ID or password";
 
@@ -212,7 +215,7 @@ class UsersTest {
         try (Exchange<WatchResponse> watch = user.raw.watch(false).send(RawClient.create(prefix("token")))) {
             watch.next();
             ok(root, "UserChangePassword", "name: 'token' hashedPassword: '" + base64(hash) + "'");
-            assertThat(watch.nextText()).endsWith("desc = etcdserver: invalid auth token'");
+            assertThat(watch.nextText()).isEqualTo(LOG_IN_AGAIN);
         }
         assertThat(user.ask("Put", "key: 'token/a'")).isEqualTo(BAD_TOKEN);
         assertThat(user.logIn("token", "pw")).isEqualTo(WRONG_PASSWORD);
@@ -225,6 +228,34 @@ class UsersTest {
                         "UserChangePassword",
                         "name: 'token' hashedPassword: '" + base64(hash.replace("$04$", "$31$")) + "'"))
                 .contains("with a cost from 4 to 14");
+    }
+
+    @Test
+    void enablingAuthenticationAsksRunningCallsToResumeAndRefusesNewOnesForGood() {
+        ok(root, "AuthDisable", "");
+        other.token = null;
+        ok(other, "Campaign", "name: 'early/a'");
+        try (Exchange<WatchResponse> watch = other.raw.watch(false).send(RawClient.create(prefix("early")));
+                Exchange<WatchResponse> idle = other.raw.watch(false).send(RawClient.create(prefix("idle")))) {
+            watch.next();
+            idle.next();
+            idle.send(Texts.parse(WatchRequest.getDefaultInstance(), "cancel_request {}"))
+                    .next();
+            try (Exchange<Message> waiter = other.call("Lock", "name: 'early/a'");
+                    Exchange<Message> observer = other.call("Observe", "name: 'early/a'")) {
+                watch.next();
+                observer.next();
+                ok(root, "AuthEnable", "");
+                assertThat(root.logIn("root", "secret")).isEqualTo("ok");
+                ok(root, "Put", "key: 'early/secret'");
+                idle.send(RawClient.create(prefix("early")));
+                assertThat(List.of(watch.nextText(), idle.nextText(), waiter.nextText(), observer.nextText()))
+                        .containsOnly(LOG_IN_AGAIN);
+            }
+        }
+        try (Exchange<WatchResponse> again = other.raw.watch(false).send(RawClient.create(prefix("early")))) {
+            assertThat(again.nextText()).contains("canceled: true", "user name is empty");
+        }
     }
 
     private static String base64(String text) {

@@ -112,7 +112,10 @@ final class Contender {
                 .addCompare(createdAt(own.getKey(), own.getCreateRevision()))
                 .addSuccess(RequestOp.newBuilder().setRequestRange(ahead))
                 .build();
-        then(kv.shortTxn(txn), found -> {
+        CompletableFuture<TxnResponse> looked = kv.shortTxn(txn).exceptionally(thrown -> {
+            throw Stages.errorOf(thrown).inRunningCall();
+        });
+        then(looked, found -> {
             if (!found.getSucceeded()) {
                 throw new EtcdException(EtcdException.UNKNOWN, "mutex: session is expired");
             }
@@ -128,11 +131,14 @@ final class Contender {
     private void awaitDelete(KeyValue own, ByteString ahead, long from) {
         AtomicBoolean woken = new AtomicBoolean();
         WatchHub.Handle stream = hub.open(
-                new InnerWatch(() -> true, message -> {
-                    if ((!message.getCreated() || message.getCanceled()) && woken.compareAndSet(false, true)) {
-                        look(own);
-                    }
-                }),
+                new InnerWatch(
+                        () -> true,
+                        message -> {
+                            if ((!message.getCreated() || message.getCanceled()) && woken.compareAndSet(false, true)) {
+                                look(own);
+                            }
+                        },
+                        held::completeExceptionally),
                 kv.caller);
         replaceWatch(stream);
         for (ByteString key : List.of(ahead, own.getKey())) {

@@ -1,5 +1,6 @@
 package io.concordat.etcd.internal.calls;
 
+import io.concordat.error.internal.Setback;
 import io.concordat.etcd.internal.answer.Answer;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.watch.WatchHub;
@@ -135,9 +136,7 @@ final class ElectionCalls {
     private static <T> CompletableFuture<T> asEtcd(CompletableFuture<T> call) {
         return call.exceptionally(thrown -> {
             EtcdException error = Stages.errorOf(thrown);
-            throw error.status() == EtcdException.UNAVAILABLE
-                    ? error
-                    : new EtcdException(EtcdException.UNKNOWN, error.text());
+            throw error.setback() == Setback.PASSING ? error : new EtcdException(EtcdException.UNKNOWN, error.text());
         });
     }
 }

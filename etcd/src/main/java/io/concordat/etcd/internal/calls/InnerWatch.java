@@ -9,8 +9,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The client of a watch that the front makes for itself. {@code messages} runs on the hub's thread. */
-record InnerWatch(BooleanSupplier isReady, Consumer<WatchResponse> messages) implements Responder {
+/** The client of a watch that the front makes for itself. The consumers run on the hub's thread. */
+record InnerWatch(BooleanSupplier isReady, Consumer<WatchResponse> messages, Consumer<EtcdException> failure)
+        implements Responder {
     @Override
     public boolean ready() {
         return isReady.getAsBoolean();
@@ -28,5 +29,9 @@ record InnerWatch(BooleanSupplier isReady, Consumer<WatchResponse> messages) imp
     }
 
     @Override
-    public void end(@Nullable EtcdException error) {}
+    public void end(@Nullable EtcdException error) {
+        if (error != null) {
+            failure.accept(error);
+        }
+    }
 }

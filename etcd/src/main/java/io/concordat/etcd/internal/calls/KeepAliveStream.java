@@ -22,6 +22,7 @@ final class KeepAliveStream implements Receiver<LeaseId> {
     /** How many renewals are paid for. */
     private int paid = 1;
 
+    private boolean admitted;
     private boolean owesDemand;
     private boolean halfClosed;
 
@@ -57,9 +58,10 @@ final class KeepAliveStream implements Receiver<LeaseId> {
         while (!running.isEmpty() && running.getFirst().isDone() && out.ready()) {
             Stages.whenDone(running.removeFirst(), (result, error) -> {
                 if (result != null) {
+                    admitted = true;
                     out.send(result);
                 } else {
-                    out.end(error);
+                    out.end(admitted && error != null ? error.inRunningCall() : error);
                 }
             });
         }

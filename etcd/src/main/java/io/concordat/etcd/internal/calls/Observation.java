@@ -32,7 +32,7 @@ final class Observation implements Receiver<LeaderRequest> {
         this.out = out;
         this.caller = caller;
         this.store = caller.store;
-        this.watch = hub.open(new InnerWatch(out::ready, this::changed), caller);
+        this.watch = hub.open(new InnerWatch(out::ready, this::changed, this::end), caller);
         this.unguard = out.needsLeader()
                 ? store.availability.whenLeaderless(() -> end(EtcdError.NO_LEADER.exception()))
                 : () -> {};
@@ -66,7 +66,7 @@ final class Observation implements Receiver<LeaderRequest> {
         try {
             caller.permit(view).check(Contender.holder(name).build());
         } catch (EtcdException e) {
-            end(e);
+            end(e.inRunningCall());
             return;
         }
         if (message.getCanceled()) {

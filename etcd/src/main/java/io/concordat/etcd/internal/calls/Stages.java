@@ -3,6 +3,7 @@ package io.concordat.etcd.internal.calls;
 import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Setback;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
 import java.util.Objects;
@@ -79,13 +80,20 @@ final class Stages {
         if (!(outcome instanceof Outcome.Refused refused)) {
             return EtcdError.TIMED_OUT.exception();
         }
-        return switch (ErrorCode.of(refused.code()).orElse(ErrorCode.INTERNAL)) {
+        ErrorCode code = ErrorCode.of(refused.code()).orElse(ErrorCode.INTERNAL);
+        String text = "concordat: " + refused.code() + ": " + refused.message();
+        return switch (code) {
             case BUSY, SESSION_LIMIT -> EtcdError.TOO_MANY_REQUESTS.exception();
             case STATE_FULL, NO_SPACE -> EtcdError.NO_SPACE.exception();
             case NO_QUORUM, NOT_LEADER, SESSION_UNKNOWN -> EtcdError.NO_LEADER.exception();
             case MALFORMED -> new EtcdException(EtcdException.INVALID_ARGUMENT, "concordat: " + refused.message());
+            case INTERNAL, FAILED -> new EtcdException(EtcdException.INTERNAL, text);
             default ->
-                new EtcdException(EtcdException.INTERNAL, "concordat: " + refused.code() + ": " + refused.message());
+                new EtcdException(
+                        Setback.of(code) == Setback.PASSING
+                                ? EtcdException.UNAVAILABLE
+                                : EtcdException.FAILED_PRECONDITION,
+                        text);
         };
     }
 }

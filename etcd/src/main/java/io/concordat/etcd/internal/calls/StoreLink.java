@@ -9,7 +9,9 @@ import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
+import io.concordat.etcd.internal.exchange.RefusalLog;
 import io.concordat.etcd.internal.state.EtcdError;
+import io.concordat.etcd.internal.state.EtcdStore;
 import io.concordat.etcd.internal.state.StoreView;
 import io.concordat.etcd.internal.wire.Kv.Done;
 import io.concordat.etcd.internal.wire.Kv.ResponseHeader;
@@ -62,6 +64,7 @@ public final class StoreLink {
     private final ServiceLink reads;
     private final ServiceLink writes;
     private final ReadRounds rounds = new ReadRounds(this::query);
+    private final RefusalLog log = new RefusalLog(EtcdStore.NAME, "Such calls of etcd's clients fail at this node.");
     private final long cluster;
     private final int node;
     private final AtomicLong answeredIndex = new AtomicLong();
@@ -227,7 +230,8 @@ public final class StoreLink {
 
     private CompletableFuture<StoreView> query() {
         return Stages.of(() -> reads.query(Bytes.EMPTY))
-                .thenCompose(outcome -> views.reaching(outcome.orThrow().u64(0), loop));
+                .thenCompose(
+                        outcome -> views.reaching(log.noted(outcome).orThrow().u64(0), loop));
     }
 
     /** Raft's followers learn of a commit with the leader's next message. A read makes it send one to all. */
@@ -302,7 +306,7 @@ public final class StoreLink {
     private StoreReply reply(Outcome outcome) {
         StoreReply reply;
         try {
-            reply = Protobuf.decode(StoreReply.parser(), outcome.orThrow());
+            reply = Protobuf.decode(StoreReply.parser(), log.noted(outcome).orThrow());
         } catch (MalformedException e) {
             throw new IllegalStateException("the store's reply cannot be read", e);
         }

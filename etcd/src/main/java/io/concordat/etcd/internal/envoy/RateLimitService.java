@@ -3,6 +3,7 @@ package io.concordat.etcd.internal.envoy;
 import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
 import io.concordat.error.ErrorCode;
+import io.concordat.etcd.internal.exchange.RefusalLog;
 import io.concordat.etcd.internal.legacy.HitsAsTakes;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.wire.Envoy.Code;
@@ -11,6 +12,7 @@ import io.concordat.etcd.internal.wire.Envoy.RateLimitDescriptor;
 import io.concordat.etcd.internal.wire.Envoy.RateLimitRequest;
 import io.concordat.etcd.internal.wire.Envoy.RateLimitResponse;
 import io.concordat.etcd.internal.wire.Envoy.Span;
+import io.concordat.services.ServiceCatalog.LimiterProvider;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Decision;
 import io.concordat.services.limiter.RateLimit;
@@ -33,6 +35,8 @@ public final class RateLimitService {
 
     private final ServiceLink limiter;
     private final HitsAsTakes beforeUpgrade;
+    private final RefusalLog log = new RefusalLog(
+            LimiterProvider.NAME, "Envoy applies no limit to such calls, unless failure_mode_deny is set.");
 
     public RateLimitService(ServiceLink limiter) {
         this.limiter = limiter;
@@ -84,7 +88,9 @@ public final class RateLimitService {
         }
         Hits hits = hits(request, descriptor);
         return beforeUpgrade
-                .unless(hits, one -> limiter.submit(one.encode()).thenApply(HitsReply::of))
+                .unless(hits, one -> limiter.submit(one.encode())
+                        .thenApply(log::noted)
+                        .thenApply(HitsReply::of))
                 .thenApply(reply -> status(reply, hits.limit(), descriptor))
                 .exceptionallyCompose(thrown -> thrown.getCause() instanceof OutcomeException failed
                                 && failed.outcome() instanceof Outcome.Refused refused

@@ -39,11 +39,12 @@ record Page(HttpResponseStatus status, String headers, String body) {
     /** By the numbers of gRPC's statuses. */
     private static HttpResponseStatus status(EtcdException error) {
         return switch (error.status()) {
-            case EtcdException.INVALID_ARGUMENT, EtcdException.OUT_OF_RANGE -> HttpResponseStatus.BAD_REQUEST;
+            case EtcdException.INVALID_ARGUMENT, EtcdException.FAILED_PRECONDITION, EtcdException.OUT_OF_RANGE ->
+                HttpResponseStatus.BAD_REQUEST;
             case EtcdException.NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
             case EtcdException.PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
             case EtcdException.RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
-            case EtcdException.FAILED_PRECONDITION -> HttpResponseStatus.PRECONDITION_FAILED;
+
             case EtcdException.UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
             case EtcdException.UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
             case EtcdException.UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;

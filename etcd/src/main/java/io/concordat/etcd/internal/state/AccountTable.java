@@ -88,12 +88,22 @@ final class AccountTable {
             case REVOKE_ROLE ->
                 revokeRole(
                         change.getRevokeRole().getName(), change.getRevokeRole().getRole());
-            case ADD_ROLE -> addRole(change.getAddRole());
+            case ADD_ROLE -> addRole(change.getAddRole(), List.of());
             case DELETE_ROLE -> deleteRole(change.getDeleteRole());
             case GRANT_PERMISSION -> grant(change.getGrantPermission());
             case REVOKE_PERMISSION -> revoke(change.getRevokePermission());
             case KIND_NOT_SET -> throw EtcdError.MALFORMED.exception();
         }
+        commit();
+    }
+
+    /** Keeps the list as it is. etcd can hold two permissions for one range, of which a grant would leave only one. */
+    void importRole(String name, List<Permission> permissions) {
+        addRole(name, permissions);
+        commit();
+    }
+
+    private void commit() {
         state.put(HEAD, new ByteWriter(40).u64(revision).raw(secret).toBytes());
         current = new Accounts(revision, secret, users, roles);
     }
@@ -193,12 +203,12 @@ final class AccountTable {
         }
     }
 
-    private void addRole(String name) {
+    private void addRole(String name, List<Permission> permissions) {
         requireName(name, EtcdError.ROLE_EMPTY);
         if (roles.get(Bytes.utf8(name)) != null) {
             throw EtcdError.ROLE_EXISTS.exception();
         }
-        store(name, List.of());
+        store(name, permissions);
     }
 
     private void deleteRole(String name) {

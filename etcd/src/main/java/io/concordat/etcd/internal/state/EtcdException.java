@@ -1,5 +1,7 @@
 package io.concordat.etcd.internal.state;
 
+import io.concordat.error.internal.Setback;
+
 /** Ends a call with a gRPC status. It is an answer and no defect, so it has no stack trace. */
 public final class EtcdException extends RuntimeException {
     public static final int UNKNOWN = 2;
@@ -44,5 +46,20 @@ public final class EtcdException extends RuntimeException {
 
     public String text() {
         return text;
+    }
+
+    /**
+     * This error for a call that was admitted earlier and still runs. If only its login is outdated, as after {@code auth
+     * enable}, the failure is passing: the client connects again, logs in and resumes.
+     */
+    public EtcdException inRunningCall() {
+        return code == EtcdError.USER_EMPTY.code() || code == EtcdError.INVALID_TOKEN.code()
+                ? new EtcdException(UNAVAILABLE, "concordat: the login of this call is outdated; log in and call again")
+                : this;
+    }
+
+    /** What etcd's clients make of this error: they resume a stream after UNAVAILABLE. */
+    public Setback setback() {
+        return status == UNAVAILABLE ? Setback.PASSING : Setback.LASTING;
     }
 }

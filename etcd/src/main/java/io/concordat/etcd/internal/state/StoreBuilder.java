@@ -2,7 +2,6 @@ package io.concordat.etcd.internal.state;
 
 import com.google.protobuf.ByteString;
 import io.concordat.api.KeyedState;
-import io.concordat.etcd.internal.wire.Auth.GrantPermissionRequest;
 import io.concordat.etcd.internal.wire.Auth.GrantRoleRequest;
 import io.concordat.etcd.internal.wire.Auth.Permission;
 import io.concordat.etcd.internal.wire.Kv.KeyValue;
@@ -69,15 +68,14 @@ public final class StoreBuilder {
 
     /** Older releases of etcd store permissions that begin at the empty key, or that cover no key at all. */
     public void role(StoredRole role) {
-        change(AccountChange.newBuilder().setAddRole(role.getName()));
-        role.getPermissionsList().stream()
-                .map(StoreBuilder::fromFirstKey)
-                .filter(each -> !each.getKey().isEmpty()
-                        && !KeyRange.of(each.getKey(), each.getRangeEnd()).isEmpty())
-                .forEach(permission -> change(AccountChange.newBuilder()
-                        .setGrantPermission(GrantPermissionRequest.newBuilder()
-                                .setName(role.getName())
-                                .setPerm(permission))));
+        accounts.importRole(
+                role.getName(),
+                role.getPermissionsList().stream()
+                        .map(StoreBuilder::fromFirstKey)
+                        .filter(each -> !each.getKey().isEmpty()
+                                && !KeyRange.of(each.getKey(), each.getRangeEnd())
+                                        .isEmpty())
+                        .toList());
     }
 
     private static Permission fromFirstKey(Permission permission) {

@@ -1,6 +1,7 @@
 package io.concordat.etcd.internal.watch;
 
 import com.google.protobuf.ByteString;
+import io.concordat.error.internal.Setback;
 import io.concordat.etcd.internal.exchange.Receiver;
 import io.concordat.etcd.internal.exchange.Responder;
 import io.concordat.etcd.internal.state.Accounts;
@@ -86,10 +87,7 @@ public final class WatchHub {
         }
 
         public void fail(EtcdException error) {
-            whileOpen(() -> {
-                close(stream);
-                stream.out.end(error);
-            });
+            whileOpen(() -> end(stream, error));
         }
     }
 
@@ -133,8 +131,10 @@ public final class WatchHub {
             case PROGRESS_REQUEST -> stream.progressWanted = view.revision();
             case REQUESTUNION_NOT_SET -> {}
         }
-        stream.owesDemand = true;
-        resume(stream);
+        if (streams.contains(stream)) {
+            stream.owesDemand = true;
+            resume(stream);
+        }
     }
 
     private void resume(WatchStream stream) {
@@ -154,11 +154,13 @@ public final class WatchHub {
     private void create(WatchStream stream, WatchCreateRequest request, StoreView view) {
         ByteString key = request.getKey().isEmpty() ? ByteString.copyFrom(new byte[] {0}) : request.getKey();
         KeyRange range = KeyRange.of(key, request.getRangeEnd());
-        String forbidden = stream.rights.refusal(view, range);
+        EtcdException forbidden = stream.rights.refusal(view, range);
         if (request.getStartRevision() < 0) {
             stream.refused(EtcdError.COMPACTED.text(), view.revision());
         } else if (forbidden != null) {
-            stream.refused(forbidden, view.revision());
+            if (!endToResume(stream, forbidden)) {
+                stream.refused(WatchStream.reason(forbidden), view.revision());
+            }
         } else if (range.isEmpty()) {
             stream.refused("mvcc: watcher range is empty", view.revision());
         } else if (request.getWatchId() != 0 && stream.watchers.containsKey(request.getWatchId())) {
@@ -200,6 +202,24 @@ public final class WatchHub {
         List.copyOf(stream.watchers.values()).forEach(this::remove);
         streams.remove(stream);
         due.remove(stream);
+    }
+
+    private void end(WatchStream stream, EtcdException error) {
+        close(stream);
+        stream.out.end(error);
+    }
+
+    /**
+     * Clients take the cancellation of a watcher as final, so a passing failure ends the whole stream instead. A stream
+     * that was never admitted gets the cancellation, or a client without a password would reconnect for ever.
+     */
+    private boolean endToResume(WatchStream stream, EtcdException refusal) {
+        EtcdException error = stream.admitted ? refusal.inRunningCall() : refusal;
+        boolean passing = error.setback() == Setback.PASSING;
+        if (passing) {
+            end(stream, error);
+        }
+        return passing;
     }
 
     private void fallBehind(Watcher watcher, long revision) {
@@ -245,10 +265,13 @@ public final class WatchHub {
         checked = view.accounts();
         for (WatchStream stream : List.copyOf(streams)) {
             for (Watcher watcher : List.copyOf(stream.watchers.values())) {
-                String reason = stream.rights.refusal(view, watcher.range);
-                if (reason != null) {
+                EtcdException refusal = stream.rights.refusal(view, watcher.range);
+                if (refusal != null) {
+                    if (endToResume(stream, refusal)) {
+                        break;
+                    }
                     remove(watcher);
-                    stream.revoked(watcher, view.revision(), reason);
+                    stream.revoked(watcher, view.revision(), WatchStream.reason(refusal));
                 }
             }
         }

@@ -10,19 +10,13 @@ public interface WatchRights {
     /** Throws {@link EtcdException} unless the client may read all of {@code range} in {@code view}. */
     void require(StoreView view, KeyRange range);
 
-    /** The reason for a cancellation, as etcd words it and its clients compare it; null if the client may watch. */
-    default @Nullable String refusal(StoreView view, KeyRange range) {
+    /** Null if the client may watch. */
+    default @Nullable EtcdException refusal(StoreView view, KeyRange range) {
         try {
             require(view, range);
             return null;
         } catch (EtcdException e) {
-            String code =
-                    switch (e.status()) {
-                        case EtcdException.PERMISSION_DENIED -> "PermissionDenied";
-                        case EtcdException.UNAUTHENTICATED -> "Unauthenticated";
-                        default -> "InvalidArgument";
-                    };
-            return "rpc error: code = " + code + " desc = " + e.text();
+            return e;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.concordat.etcd.internal.watch;
 
 import io.concordat.etcd.internal.exchange.Responder;
+import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.state.StoreView;
 import io.concordat.etcd.internal.wire.Kv.ResponseHeader;
 import io.concordat.etcd.internal.wire.Watch.WatchResponse;
@@ -22,6 +23,8 @@ final class WatchStream {
     long progressWanted;
     /** A client that does not read gets no further answers to queue. */
     boolean owesDemand;
+    /** Whether it has ever had a watcher. */
+    boolean admitted;
 
     private final LongFunction<ResponseHeader> headers;
     private long nextId;
@@ -44,7 +47,19 @@ final class WatchStream {
     }
 
     void created(Watcher watcher) {
+        admitted = true;
         out.send(message(watcher.id, watcher.createdAt).setCreated(true).build());
+    }
+
+    /** The reason for a cancellation, as etcd words it and its clients compare it. */
+    static String reason(EtcdException refusal) {
+        String code =
+                switch (refusal.status()) {
+                    case EtcdException.PERMISSION_DENIED -> "PermissionDenied";
+                    case EtcdException.UNAUTHENTICATED -> "Unauthenticated";
+                    default -> "InvalidArgument";
+                };
+        return "rpc error: code = " + code + " desc = " + refusal.text();
     }
 
     void refused(String reason, long revision) {
