@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.api.Changes;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -33,6 +34,9 @@ import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -68,6 +72,7 @@ class ClusterRestoreTest {
         Path file = home.resolve("c.backup");
         long fence;
         long ticket;
+        long lastIndex;
         try (TicketCluster old =
                 TicketCluster.init(home.resolve("c"), protocol, nodes).startAll()) {
             old.add(7);
@@ -78,6 +83,11 @@ class ClusterRestoreTest {
             old.add(100);
             ticket = old.ticket();
             fence = old.fence("later");
+            BlockingQueue<Long> indexes = new LinkedBlockingQueue<>();
+            old.client().group("tickets").listen(0, batch -> batch.changes()
+                    .forEach(change -> indexes.add(batch.index())));
+            assertThat(indexes.poll(60, SECONDS)).isPositive();
+            lastIndex = indexes.poll(60, SECONDS);
         }
         RestoredCluster made = ClusterRestore.from(file).into(home.resolve("again"));
         assertThat(made.protocol()).isEqualTo(protocol);
@@ -87,11 +97,14 @@ class ClusterRestoreTest {
             assertThat(again.ticket()).isGreaterThan(ticket).isEqualTo(made.floor() + 1);
             assertThat(again.fence("held")).isGreaterThan(fence).isEqualTo(made.floor() + 1);
 
+            assertGapAndFirstTicket(
+                    made, heard -> again.client().group("tickets").listen(lastIndex, heard));
+            assertGapAndFirstTicket(made, heard -> again.node(1).listen("tickets", lastIndex, heard));
             again.stop(2);
             Volume.clear(again.home(2).resolve(NodeFile.DATA));
             RunningNode wiped = again.start(2, UnaryOperator.identity());
             eventually("a wiped member gets the restored state", () -> made.indexes().entrySet().stream()
-                    .allMatch(group -> wiped.status(group.getKey()).appliedIndex() > group.getValue() + 1));
+                    .allMatch(group -> wiped.status(group.getKey()).appliedIndex() > made.floor() + 1));
         }
     }
 
@@ -109,6 +122,27 @@ class ClusterRestoreTest {
                 fence = again.fence("b");
                 ticket = again.ticket();
             }
+        }
+    }
+
+    /** For a listener that continues after an index of the lost cluster. */
+    private static void assertGapAndFirstTicket(RestoredCluster made, Function<Changes.Listener, AutoCloseable> listen)
+            throws Exception {
+        BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+        try (AutoCloseable unused = listen.apply(new Changes.Listener() {
+            @Override
+            public void applied(Changes batch) {
+                batch.changes()
+                        .forEach(change -> calls.add("ticket " + change.reply().toUtf8()));
+            }
+
+            @Override
+            public void gap(long index) {
+                calls.add("gap " + index);
+            }
+        })) {
+            assertThat(calls.poll(60, SECONDS)).isEqualTo("gap " + made.floor());
+            assertThat(calls.poll(60, SECONDS)).isEqualTo("ticket " + (made.floor() + 1));
         }
     }
 

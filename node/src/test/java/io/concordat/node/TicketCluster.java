@@ -75,6 +75,10 @@ final class TicketCluster implements AutoCloseable {
         return started;
     }
 
+    RunningNode node(int node) {
+        return running.get(node);
+    }
+
     void stop(int node) {
         running.remove(node).close();
     }

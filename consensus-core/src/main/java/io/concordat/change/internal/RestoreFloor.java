@@ -4,8 +4,9 @@ import io.concordat.change.Configuration;
 import io.concordat.config.Settings;
 
 /**
- * The number above which a restored or recovered cluster continues its fences, revisions and ids. The lost cluster may
- * have had groups and services that the backup lacks, so the floor stays in the agreed settings for those added later.
+ * The number above which a restored or recovered cluster continues its fences, revisions, ids and log indexes. The
+ * lost cluster may have had groups and services that the backup lacks, so the floor stays in the agreed settings for
+ * those added later.
  */
 public final class RestoreFloor {
     public static final String KEY = "restore.floor";

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.api.KeyedState;
 import io.concordat.api.View;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
@@ -39,6 +40,16 @@ record GroupFacts(long index, long effectiveNanos, long expireAfter, Hash chain)
             throw new MalformedException("group facts version " + version + ", index " + facts.index);
         }
         return facts;
+    }
+
+    /** Gives {@code state} another index. */
+    static void moveTo(long index, KeyedState state) {
+        try {
+            GroupFacts facts = read(state);
+            state.put(KEY, new GroupFacts(index, facts.effectiveNanos, facts.expireAfter, facts.chain).encode());
+        } catch (MalformedException e) {
+            throw new IllegalArgumentException("the state has no valid index: " + e.getMessage(), e);
+        }
     }
 
     GroupFacts after(long nextIndex, long nextNanos, Hash entryHash) {

@@ -19,13 +19,18 @@ import org.jspecify.annotations.Nullable;
 public record Restoration(long floor, boolean newRules) {
     private static final Bytes KEY = Bytes.wrap(new byte[] {0, 'b'});
 
-    /** {@code saved} as the state at which the voters {@code first} have handed over to {@code next}. */
+    /**
+     * {@code saved} as the state at which the voters {@code first} have handed over to {@code next}. Its index becomes
+     * the floor, so the new log repeats no index of the lost cluster, and a listener with such an index gets a gap.
+     */
     public FrozenGroup base(FrozenGroup saved, Membership first, Configuration next) {
         MerkleState state = new MerkleState(saved.view());
         state.put(GroupFacts.CONFIGURATION_KEY, first.encode());
         new EpochEnd(next, new TreeMap<>(), "").write(state);
         state.put(KEY, new ByteWriter(9).u64(floor).flag(newRules).toBytes());
-        return new FrozenGroup(saved.index(), saved.effectiveNanos(), state.freeze(), saved.own());
+        long index = Math.max(saved.index(), floor);
+        GroupFacts.moveTo(index, state);
+        return new FrozenGroup(index, saved.effectiveNanos(), state.freeze(), saved.own());
     }
 
     static @Nullable Restoration read(View state) {

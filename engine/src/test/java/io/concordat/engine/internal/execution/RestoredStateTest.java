@@ -102,6 +102,9 @@ class RestoredStateTest {
         append(0, client.open(HOUR), client.commands(1, "before"));
         LogReplay.Result restored = replay(restored(replay(stored())));
         assertThat(said(restored)).isEqualTo("before ended floor-77 ");
+        assertThat(restored.state().index())
+                .as("the first index above the floor")
+                .isEqualTo(78);
         assertThat(Restoration.read(restored.state().view())).isNull();
     }
 

@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 /**
  * A cluster that is lost and continued several times, from a backup or from one member. In between it counts, lends
  * locks, gets further services and groups, and has another session life. Its successors must have what was
- * acknowledged, and no fence may repeat.
+ * acknowledged, no fence may repeat, and a listener must get a gap.
  */
 public final class Lineage {
     private static final int SUCCESSORS = 2;
@@ -47,6 +47,7 @@ public final class Lineage {
     private final RandomSource random;
     private final String protocol;
     private final LockUsers locks;
+    private final LastingListener listener;
     private final List<Saved> backups = new ArrayList<>();
     private final SortedMap<String, Long> tally = new TreeMap<>();
     private Generation cluster;
@@ -66,6 +67,7 @@ public final class Lineage {
         this.random = world.random;
         this.protocol = protocol;
         this.locks = new LockUsers(world);
+        this.listener = new LastingListener(world);
         Configuration first = Configuration.first(
                 fullRoster(),
                 List.of(new EnrolledClient(
@@ -151,6 +153,7 @@ public final class Lineage {
                 locks.take(cluster, group.id());
             }
         }
+        listener.resume(cluster);
         cluster.killPrograms();
     }
 
@@ -278,6 +281,7 @@ public final class Lineage {
         cluster = new Generation(world, number, wanted);
         cluster.continueFrom(states, floor);
         locks.newCluster(floor);
+        listener.newCluster();
     }
 
     private <T> T any(List<T> list) {

@@ -7,6 +7,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Signer;
+import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.ReplicaHost;
@@ -102,6 +103,7 @@ final class Member {
         private final Disk open;
         private final Transport transport;
         private final HostRuntime runtime;
+        private final ChangeFeed firstFeed = new ChangeFeed(Long.MAX_VALUE);
 
         Host(Incarnation of, Disk open) {
             this.of = of;
@@ -132,7 +134,10 @@ final class Member {
                     ServiceCode.protocol(configuration),
                     configuration.groups().stream()
                             .map(group -> new HostedGroup(
-                                    group.id(), group.name(), code.machines(group, configuration.settings())))
+                                    group.id(),
+                                    group.name(),
+                                    code.machines(group, configuration.settings()),
+                                    group.id() == 0 ? firstFeed : null))
                             .toList(),
                     open,
                     transport,
