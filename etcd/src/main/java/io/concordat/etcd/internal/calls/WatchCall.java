@@ -28,8 +28,10 @@ final class WatchCall implements Receiver<WatchRequest> {
         this.unguard = needsLeader
                 ? store.availability.whenLeaderless(() -> opened.fail(EtcdError.NO_LEADER.exception()))
                 : () -> {};
-        // The watchers may have got wrong events, so the client must watch again at another member.
-        this.unguardState = store.availability.whenStateDiffers(() -> opened.fail(EtcdError.NO_LEADER.exception()));
+        this.unguardState = store.availability.whenStateDiffers(() -> {
+            opened.cancelAsCompacted();
+            opened.fail(EtcdError.NO_LEADER.exception());
+        });
     }
 
     /** The hub asks for the next request only after this one, so they stay in order. */

@@ -86,6 +86,19 @@ public final class WatchHub {
             whileOpen(() -> close(stream));
         }
 
+        /**
+         * The watchers may have had wrong events, or may have missed some. After a mere error their client would resume
+         * them silently at another member. After a compaction it reads its keys again.
+         */
+        public void cancelAsCompacted() {
+            whileOpen(() -> {
+                for (Watcher watcher : List.copyOf(stream.watchers.values())) {
+                    StoreView view = views.get();
+                    cancel(watcher, view, view.revision());
+                }
+            });
+        }
+
         public void fail(EtcdException error) {
             whileOpen(() -> end(stream, error));
         }

@@ -3,6 +3,7 @@ package io.concordat.etcd.internal.calls;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
 import io.concordat.api.Group;
 import io.concordat.api.GroupStatus;
 import io.concordat.api.Node;
@@ -12,10 +13,17 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Protobuf;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.etcd.internal.exchange.Responder;
+import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.state.EtcdStore;
+import io.concordat.etcd.internal.watch.WatchHub;
+import io.concordat.etcd.internal.wire.Kv.ResponseHeader;
 import io.concordat.etcd.internal.wire.Store.Rules;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import io.concordat.etcd.internal.wire.Store.StoreReply;
+import io.concordat.etcd.internal.wire.Watch.WatchCreateRequest;
+import io.concordat.etcd.internal.wire.Watch.WatchRequest;
+import io.concordat.etcd.internal.wire.Watch.WatchResponse;
 import io.concordat.services.ServiceLink;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -23,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -49,6 +58,41 @@ class StoreLinkTest {
         store.settled(applied, 0);
         timers.forEach(Runnable::run);
         assertThat(queries).hasSize(1);
+    }
+
+    @Test
+    void aWatchAtAMemberWhoseStateDiffersEndsAsCompacted() {
+        StoreLink link = link();
+        link.availability.markCaughtUp();
+        EtcdStore store = new EtcdStore().publishTo(views::publish);
+        store.open(new MerkleState());
+        store.settled(1, 0);
+        List<String> sent = new ArrayList<>();
+        Responder out = new Responder() {
+            @Override
+            public boolean ready() {
+                return true;
+            }
+
+            @Override
+            public void send(Message message) {
+                WatchResponse response = (WatchResponse) message;
+                sent.add(response.getCanceled() ? "compacted at " + response.getCompactRevision() : "created");
+            }
+
+            @Override
+            public void end(EtcdException error) {
+                sent.add("ended");
+            }
+        };
+        WatchHub hub = new WatchHub(Runnable::run, views::newest, revision -> ResponseHeader.getDefaultInstance());
+        // Without users, nothing asks for a token.
+        new WatchCall(out, new Caller(link, null, null), hub)
+                .received(WatchRequest.newBuilder()
+                        .setCreateRequest(WatchCreateRequest.getDefaultInstance())
+                        .build());
+        link.availability.stateDiffers();
+        assertThat(sent).containsExactly("created", "compacted at 1", "ended");
     }
 
     private StoreLink link() {
