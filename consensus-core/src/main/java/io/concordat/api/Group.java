@@ -39,14 +39,15 @@ public interface Group {
 
     /**
      * Calls {@code listener} with every batch of changes after {@code afterIndex}: in order, each once, one call at a
-     * time. It continues by itself after restarts of members and changes of the leader or the members. Under PBFT, f+1
-     * members vouch for each change. The key needs the right to read the whole group.
+     * time. It continues by itself after restarts of members and changes of the leader or the members. A majority
+     * vouches for each change under Raft, and f+1 members do under PBFT.
+     * The key needs the right to read the whole group.
      *
      * <p>The members keep only their newest changes ({@code changes.kept-bytes}). A listener that needs older ones gets
      * {@link Changes.Listener#gap}. Returns at once; {@link Subscription#ended} tells when and why it has ended.
      *
-     * @param afterIndex the last index that the caller has processed; 0 for all from the beginning. An index that the
-     *     group has never reached, such as one from before a restore, ends the subscription after some seconds
+     * @param afterIndex the last index that the caller has processed; 0 for all from the beginning. An index from
+     *     before a restore gives a gap. One that the group has never reached ends the subscription after some seconds
      */
     default Subscription listen(long afterIndex, Changes.Listener listener) {
         throw new UnsupportedOperationException("this view of the group " + name() + " receives no changes");

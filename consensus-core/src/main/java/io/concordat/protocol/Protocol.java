@@ -46,6 +46,12 @@ public interface Protocol {
      */
     default void avoidLeading(boolean avoids) {}
 
+    /**
+     * A client waits until other members have executed what is committed here. If they would learn of that commit only
+     * after a pause, the next step should tell them. Called between steps.
+     */
+    default void announceCommit() {}
+
     /** The newest index at which a quorum has signed another state than this replica had; 0 for none. */
     default long disprovedIndex() {
         return 0;

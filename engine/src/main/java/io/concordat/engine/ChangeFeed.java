@@ -40,19 +40,27 @@ public final class ChangeFeed {
     /** Also the lock of all feeds that share it. */
     private final Memory memory;
 
+    private final Executor listeners;
     private final KeptChanges kept = new KeptChanges();
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final FeedWaiters remote = new FeedWaiters();
     private boolean suspended;
     private long executed;
     private long repairedAt;
+    private volatile boolean servesClients;
 
     /** A feed whose changes take about {@code mostBytes} of the heap. */
     public ChangeFeed(long mostBytes) {
-        this(new Memory(mostBytes));
+        this(mostBytes, LISTENERS);
     }
 
-    private ChangeFeed(Memory memory) {
+    /** As above. Listeners are called on {@code listeners}, which must not run a task in the calling thread. */
+    public ChangeFeed(long mostBytes, Executor listeners) {
+        this(new Memory(mostBytes), listeners);
+    }
+
+    private ChangeFeed(Memory memory, Executor listeners) {
+        this.listeners = listeners;
         this.memory = memory;
         synchronized (memory) {
             memory.feeds.add(this);
@@ -61,7 +69,7 @@ public final class ChangeFeed {
 
     /** A feed for another group, within the same bound. The feed that holds the most drops changes first. */
     public ChangeFeed sibling() {
-        return new ChangeFeed(memory);
+        return new ChangeFeed(memory, listeners);
     }
 
     /** The state continues from {@code index}, after a start or from a snapshot. */
@@ -85,10 +93,25 @@ public final class ChangeFeed {
     public void resume(long index) {
         synchronized (memory) {
             suspended = false;
-            repairedAt = index;
-            subscriptions.forEach(each -> each.delivered = Math.min(each.delivered, index - 1));
+            wasRepairedAt(index);
+            subscriptions.forEach(each -> each.doubted = true);
             restarted(index);
         }
+    }
+
+    /**
+     * Changes up to {@code index} may have come from a differing state, perhaps before this member was restarted. A
+     * listener that continues after one of them gets a gap.
+     */
+    public void wasRepairedAt(long index) {
+        synchronized (memory) {
+            repairedAt = Math.max(repairedAt, index);
+        }
+    }
+
+    /** Whether a client has asked for changes since this member has started. */
+    public boolean servesClients() {
+        return servesClients;
     }
 
     public void applied(Changes changes) {
@@ -121,6 +144,7 @@ public final class ChangeFeed {
 
     /** Runs {@code wake}, which must not block, once {@code index} is executed. The result ends the wait. */
     Runnable whenExecuted(long index, Runnable wake) {
+        servesClients = true;
         synchronized (memory) {
             FeedWaiters.Waiter waiter = remote.add(index, wake);
             remote.reached(executed);
@@ -165,6 +189,7 @@ public final class ChangeFeed {
     public AutoCloseable listen(long index, Changes.Listener listener) {
         Subscription subscription = new Subscription(Math.max(0, index), Objects.requireNonNull(listener, "listener"));
         synchronized (memory) {
+            subscription.doubted = index > 0 && index <= repairedAt;
             subscriptions.add(subscription);
             subscription.wake();
         }
@@ -206,6 +231,9 @@ public final class ChangeFeed {
         private final Changes.Listener listener;
         private final boolean takesGaps;
         private long delivered;
+        /** Whether the listener may have had changes of a differing state, and no gap since. */
+        private boolean doubted;
+
         private long failures;
         /** Not 0 while the last call of {@code gap} has failed. */
         private long gapPauseNanos;
@@ -226,7 +254,7 @@ public final class ChangeFeed {
         void wake() {
             if (!running && behind()) {
                 running = true;
-                LISTENERS.execute(this::deliver);
+                listeners.execute(this::deliver);
             } else if (gapPauseNanos > 0) {
                 LockSupport.unpark(caller);
             }
@@ -244,7 +272,7 @@ public final class ChangeFeed {
         }
 
         private boolean behind() {
-            return !closed && !suspended && delivered < kept.newest();
+            return !closed && !suspended && (doubted || delivered < kept.newest());
         }
 
         private void deliver() {
@@ -271,8 +299,9 @@ public final class ChangeFeed {
                     return null;
                 }
                 caller = Thread.currentThread();
-                if (delivered < kept.dropped()) {
-                    delivered = kept.dropped();
+                if (doubted || delivered < kept.dropped()) {
+                    doubted = false;
+                    delivered = Math.max(delivered, kept.dropped());
                     return this::gap;
                 }
                 Changes changes = kept.after(delivered);

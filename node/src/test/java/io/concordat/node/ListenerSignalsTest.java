@@ -196,4 +196,28 @@ class ListenerSignalsTest {
         AutoCloseable unused = quiet.listen(0, new Replies());
         sees("1");
     }
+
+    @Test
+    void aListenerThatWasAwayDuringARepairGetsAGap() throws Exception {
+        ChangeFeed feed = new ChangeFeed(10_000);
+        feed.wasRepairedAt(7);
+        feed.restarted(5);
+        List.of(6, 7, 8, 9).forEach(index -> feed.applied(batch(index, 1)));
+        try (AutoCloseable unused = feed.listen(7, new Replies())) {
+            sees("gap 7", "8", "9");
+        }
+        try (AutoCloseable unused = feed.listen(8, new Replies())) {
+            sees("9");
+        }
+    }
+
+    @Test
+    void aRepairBehindAListenerGivesAGapAndRepeatsNoBatch() {
+        ChangeFeed feed = new ChangeFeed(10_000);
+        feed.suspend();
+        AutoCloseable unused = feed.listen(7, new Replies());
+        feed.resume(5);
+        List.of(6, 7, 8).forEach(index -> feed.applied(batch(index, 1)));
+        sees("gap 7", "8");
+    }
 }

@@ -128,7 +128,7 @@ class RemoteListenerTest {
             listener.expect("1=1");
             Subscription resumed = group.listen(listener.last, new Recorder());
 
-            assertEnds(group.listen(5_000, listener), "USAGE", "never reached index 5000", "restored");
+            assertEnds(group.listen(5_000, listener), "USAGE", "never reached index 5000", "created again");
 
             assertThat(current.ended()).isNotDone();
             assertThat(resumed.ended()).isNotDone();

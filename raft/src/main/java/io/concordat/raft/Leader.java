@@ -114,6 +114,13 @@ final class Leader implements RoleState {
         }
     }
 
+    /** Under load it adds no heartbeat, because further entries carry the commit index. */
+    void announceCommit() {
+        if (core.log.commit() == core.log.lastIndex()) {
+            heartbeatAt = core.now();
+        }
+    }
+
     /** Reports when the leader begins or ends to hold or refuse proposals. */
     void announceIntake() {
         Effect.Intake now = intake();

@@ -129,6 +129,13 @@ public final class RaftProtocol implements Protocol {
     }
 
     @Override
+    public void announceCommit() {
+        if (roles.current() instanceof Leader leader) {
+            leader.announceCommit();
+        }
+    }
+
+    @Override
     public void keepLogAfter(long index) {
         core.snapshots.keepLogAfter(index);
     }

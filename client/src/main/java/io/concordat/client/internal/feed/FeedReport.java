@@ -52,4 +52,11 @@ final class FeedReport {
     boolean lacks(FeedPosition position) {
         return dropped >= position.index();
     }
+
+    /** Whether the page says what comes at {@code position}: a piece, or no change. */
+    boolean continues(FeedPosition position) {
+        FeedPiece first = first(position);
+        return (first != null && first.position().equals(position))
+                || nothingBefore(position).index() > position.index();
+    }
 }

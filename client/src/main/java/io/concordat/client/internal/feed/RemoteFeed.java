@@ -26,8 +26,7 @@ import java.util.stream.Collectors;
  * client has the position, so any voter can continue where another has stopped. Confined to the client's loop.
  */
 public final class RemoteFeed {
-    /** Where one voter's word is enough, the others are asked only after it has sent nothing for so long. */
-    private static final long SOLE_SUPPLIER_NANOS = 100_000_000;
+
     /** Every voter is asked at least so often, so that a new epoch or a revoked right is noticed. */
     private static final long REFRESH_NANOS = FeedQuestion.LONGEST_WAIT.toNanos();
 
@@ -42,7 +41,7 @@ public final class RemoteFeed {
     private List<FeedSource> sources = List.of();
     private long epoch = -1;
     private int quorum;
-    private long suppliedAt;
+
     private long refusedSince = NOT_REFUSED;
 
     private RemoteFeed(ClientCore client, String group, long afterIndex, Changes.Listener listener) {
@@ -52,7 +51,6 @@ public final class RemoteFeed {
         this.tally = new FeedTally(afterIndex);
         this.delivery = new FeedDelivery(context, group, listener, this::advance);
         this.wakeUp = new WakeUp(context.loop, context.clock, this::advance);
-        this.suppliedAt = context.now() - SOLE_SUPPLIER_NANOS;
     }
 
     /** Any thread. The subscription ends with the client. */
@@ -109,16 +107,19 @@ public final class RemoteFeed {
 
     private void takeVouched() {
         long now = context.now();
+        tally.refusedBy(sources.stream()
+                .filter(source -> source.refusal() != null)
+                .map(source -> source.node)
+                .collect(Collectors.toSet()));
         while (delivery.hasRoom()) {
             FeedPiece piece = tally.next(now);
             if (piece != null) {
-                suppliedAt = now;
                 delivery.add(piece);
                 continue;
             }
             long gap = tally.gap(now).orElse(-1);
             if (gap < 0) {
-                wakeUp.by(tally.patienceEndsAt());
+                wakeUp.by(tally.patienceEndsAt(now));
                 return;
             }
             delivery.gap(gap);
@@ -157,7 +158,7 @@ public final class RemoteFeed {
         if (sources.stream().filter(FeedSource::lacksFirstIndex).count() >= quorum) {
             delivery.end(new ClientException(
                     ErrorCode.USAGE,
-                    "the group has never reached index " + afterIndex + ". If the cluster was restored or created"
+                    "the group has never reached index " + afterIndex + ". If the group was created"
                             + " again since that index was stored, load the state again and listen after its index"));
         }
     }
@@ -183,13 +184,9 @@ public final class RemoteFeed {
 
     private void askIfDue(FeedSource source) {
         int node = source.node;
-        long due = source.askedAt() + REFRESH_NANOS;
-        if (!tally.holdsPiecesOf(node) && !tally.isLackingAt(node)) {
-            // Where voters may lie, all are asked at once: otherwise one of them could set the pace.
-            boolean needed = tally.vouchers() > 1 || node == tally.supplier();
-            due = needed ? context.now() : Math.min(due, suppliedAt + SOLE_SUPPLIER_NANOS);
-        }
-        due = Math.max(due, source.freeAt());
+        // All voters are asked, or a slow one could set the pace.
+        boolean hasAnswered = tally.holdsPiecesOf(node) || tally.isLackingAt(node);
+        long due = Math.max(source.freeAt(), hasAnswered ? source.askedAt() + REFRESH_NANOS : context.now());
         if (due > context.now()) {
             wakeUp.by(due);
         } else {

@@ -133,8 +133,8 @@ class FeedTallyTest {
         now += 4 * SECOND;
         sends(LIAR, 1, batch(1, "a"));
         assertThat(taken()).containsExactly("a");
-        assertThat(tally.patienceEndsAt()).isLessThan(6 * SECOND);
-        now = tally.patienceEndsAt();
+        assertThat(tally.patienceEndsAt(now)).isLessThan(6 * SECOND);
+        now = tally.patienceEndsAt(now);
         assertThat(taken()).containsExactly("gap 40");
         sends(2, 60, batch(45, "d"));
         assertThat(taken()).containsExactly("d");
@@ -172,14 +172,14 @@ class FeedTallyTest {
     }
 
     @Test
-    void underRaftOneVoterSufficesAndAGapNeedsAll() {
+    void underRaftTheLastVoterThatHasAChangeSufficesAndAGapNeedsAll() {
         tally.follow(3, 0);
         lacks(1, 9, 20);
+        lacks(3, 8, 20);
         assertThat(taken()).isEmpty();
         sends(2, 3, batch(3, "a"));
         assertThat(taken()).containsExactly("a");
         lacks(2, 7, 20);
-        lacks(3, 8, 20);
         assertThat(taken()).containsExactly("gap 7");
 
         // The oldest changes have been dropped again, so it continues with the newest.
@@ -190,6 +190,7 @@ class FeedTallyTest {
     @Test
     void theRepairOfAMemberThatWasTakenAtItsWordIsAGap() {
         tally.follow(3, 0);
+        List.of(2, 3).forEach(node -> lacks(node, 3, 3));
         sends(1, 3, batch(3, "perhaps wrong"));
         assertThat(taken()).hasSize(1);
         repaired(2, 2);
@@ -201,10 +202,75 @@ class FeedTallyTest {
     @Test
     void afterASwitchToPbftNoSingleMemberCanClaimARepair() {
         tally.follow(4, 0);
+        List.of(1, 2, 3).forEach(node -> lacks(node, 3, 3));
         sends(LIAR, 3, batch(3, "a"));
         assertThat(taken()).containsExactly("a");
         tally.follow(4, 1);
         repaired(LIAR, 1_000);
         assertThat(taken()).isEmpty();
+    }
+
+    @Test
+    void underRaftOneVoterCanNeitherHideNorAlterAChange() {
+        tally.follow(3, 0);
+        sends(1, 5, batch(5, "wrong"));
+        assertThat(taken()).isEmpty();
+        now += 100 * SECOND;
+        sends(2, 5, batch(3, "a"), batch(5, "b"));
+        assertThat(taken()).isEmpty();
+        sends(3, 5, batch(3, "a"), batch(5, "b"));
+        assertThat(taken()).containsExactly("a", "b");
+        repaired(1, 5);
+        assertThat(taken()).isEmpty();
+    }
+
+    @Test
+    void theRepairOfTheOnlyVoterThatHasReportedNoChangeIsAGap() {
+        tally.follow(3, 0);
+        List.of(2, 3).forEach(node -> lacks(node, 3, 3));
+        sends(1, 3);
+        assertThat(taken()).isEmpty();
+        repaired(1, 3);
+        assertThat(taken()).containsExactly("gap 3");
+    }
+
+    @Test
+    void whatAVoterHasReportedBeforeItsRepairNoLongerCounts() {
+        tally.follow(3, 0);
+        sends(1, 3);
+        repaired(1, 3);
+        assertThat(tally.wantedOf(1)).isEqualTo(FeedPosition.after(0));
+    }
+
+    @Test
+    void aDeadVoterDelaysTheLastOneThatHasTheChangesOnlyOnce() {
+        tally.follow(3, 0);
+        lacks(1, 9, 9);
+        assertThat(taken()).isEmpty();
+        now += SECOND;
+        sends(2, 3, batch(3, "a"));
+        assertThat(taken()).isEmpty();
+        now = tally.patienceEndsAt(now);
+        assertThat(taken()).containsExactly("a");
+        sends(2, 9, batch(9, "b"));
+        assertThat(taken()).containsExactly("b");
+        assertThat(tally.patienceEndsAt(now)).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void twoVotersThatDifferCauseAGapIfTheThirdDoesNotDecide() {
+        tally.follow(3, 0);
+        sends(1, 4);
+        sends(2, 3, batch(3, "a"));
+        assertThat(taken()).isEmpty();
+        now = tally.patienceEndsAt(now);
+        assertThat(taken()).containsExactly("gap 3");
+    }
+
+    @Test
+    void aBatchThatDiffersAtEveryVoterIsAGap() {
+        List.of(1, 2, 3).forEach(node -> sends(node, 3, batch(3, "at " + node)));
+        sends(LIAR, 1_000_000);
+        assertThat(taken()).containsExactly("gap 3");
     }
 }

@@ -137,6 +137,10 @@ public final class Applier {
                 restored == null
                         ? context.boundary().index()
                         : restored.manifest().index());
+        ChangeFeed changes = context.group().changes();
+        if (changes != null) {
+            changes.wasRepairedAt(standing.repairedAt());
+        }
         calls.settleUnless(standing::outvoted);
         GroupMachine first = carried == null ? open(restored) : carry(carried);
         this.machine = first;

@@ -5,6 +5,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Handover;
+import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.apply.ApplyGate;
@@ -478,6 +479,10 @@ public final class Replica extends ReplicaLoop {
                 // A change is in force only when the new voters have committed an entry, so an empty one is due.
                 long nextDeadline = context.settles(index) ? deadline : 0;
                 ticker.deadline(nextDeadline);
+                ChangeFeed changes = context.group().changes();
+                if (changes != null && changes.servesClients()) {
+                    protocol.announceCommit();
+                }
                 // First, or the protocol would take a bundle that must be ordered again for a copy of these.
                 step(new Event.Applied(index));
                 batcher.applied(index, nextDeadline, entries);

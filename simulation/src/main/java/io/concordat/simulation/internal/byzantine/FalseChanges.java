@@ -12,6 +12,7 @@ import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
 import io.concordat.transport.wire.ClientWire;
 import java.util.List;
+import java.util.function.IntToLongFunction;
 
 /** Makes a Byzantine replica lie to listeners, whatever else it does: it invents, hides, refuses and claims gaps. */
 public final class FalseChanges {
@@ -27,7 +28,29 @@ public final class FalseChanges {
     }
 
     public static Transport around(Transport correct, RandomSource random) {
-        FalseChanges liar = new FalseChanges(random);
+        return tampering(correct, new FalseChanges(random)::instead);
+    }
+
+    /** For a correct replica with a damaged state. {@code batchOfGroup}: the batch that its pages lack, or 0. */
+    public static Transport hiding(Transport correct, IntToLongFunction batchOfGroup) {
+        return tampering(correct, frame -> {
+            FeedPage page = ByteReader.all(frame.joinedPayload(), FeedPage::decode);
+            List<FeedPiece> rest = page.pieces().stream()
+                    .filter(piece -> piece.position().index() != batchOfGroup.applyAsLong(frame.group()))
+                    .toList();
+            // An empty page that promises more would be asked for again and again.
+            FeedPage shown = rest.isEmpty() && page.more()
+                    ? page
+                    : new FeedPage(page.dropped(), page.executed(), page.repairedAt(), rest, page.more());
+            return List.of(Frame.of(frame.kind(), frame.group(), frame.header(), shown.encode()));
+        });
+    }
+
+    private interface Liar {
+        List<Frame> instead(Frame page) throws MalformedException;
+    }
+
+    private static Transport tampering(Transport correct, Liar liar) {
         return new TamperingTransport(correct, new TamperingTransport.Changes() {
             @Override
             public List<Frame> toClient(Bytes key, Frame frame) {

@@ -1,18 +1,13 @@
 package io.concordat.simulation.internal.clients;
 
 import io.concordat.api.Changes;
-import io.concordat.bytes.ByteReader;
-import io.concordat.bytes.Bytes;
-import io.concordat.bytes.MalformedException;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.ClusterClient;
 import io.concordat.simulation.internal.byzantine.FalseChanges;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
-import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
-import io.concordat.simulation.internal.invariants.FeedInvariants;
 import io.concordat.simulation.internal.invariants.Invariants;
-import io.concordat.simulation.internal.monitor.PaddedCommands;
+import io.concordat.simulation.internal.monitor.ObservedChanges;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.time.Duration;
@@ -55,13 +50,7 @@ final class SimulatedListener implements Changes.Listener {
     @Override
     public void applied(Changes batch) {
         trace("changes", batch.index());
-        invariants.feed.delivered(
-                last,
-                batch.index(),
-                batch.changes().stream()
-                        .filter(change -> !isForService(change.command()))
-                        .map(SimulatedListener::executed)
-                        .toList());
+        invariants.feed.delivered(last, batch.index(), ObservedChanges.commandsOf(batch.changes(), cluster.services));
         last = batch.index();
     }
 
@@ -70,23 +59,6 @@ final class SimulatedListener implements Changes.Listener {
         trace("gap", index);
         invariants.feed.gap(last, index, cluster.byzantine.any());
         last = index;
-    }
-
-    private boolean isForService(Bytes command) {
-        return cluster.services && !command.isEmpty() && command.get(0) != 0;
-    }
-
-    /** The observed machine puts the position of a command in front of its reply. */
-    private static FeedInvariants.Executed executed(Changes.Change change) {
-        long id = PaddedCommands.id(change.command());
-        try {
-            return ByteReader.all(
-                    change.reply(),
-                    in -> new FeedInvariants.Executed(
-                            new CommandPosition(in.u64(), in.u32()), id, in.raw(in.remaining())));
-        } catch (MalformedException e) {
-            return new FeedInvariants.Executed(new CommandPosition(0, 0), id, change.reply());
-        }
     }
 
     private void trace(String what, long index) {

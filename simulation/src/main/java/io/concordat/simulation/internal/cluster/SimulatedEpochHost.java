@@ -105,9 +105,7 @@ final class SimulatedEpochHost implements EpochHost {
 
     private HostSetup withLastingTransport(HostSetup setup) {
         if (wrapped == null) {
-            wrapped = world.plan.listeners && world.byzantine.contains(node.number)
-                    ? FalseChanges.around(setup.transport(), world.random.split())
-                    : setup.transport();
+            wrapped = world.plan.listeners ? withFalseChanges(setup.transport()) : setup.transport();
         }
         return new HostSetup(
                 setup.self(),
@@ -126,6 +124,13 @@ final class SimulatedEpochHost implements EpochHost {
                 setup.facts());
     }
 
+    private Transport withFalseChanges(Transport correct) {
+        return world.byzantine.contains(node.number)
+                ? FalseChanges.around(correct, world.random.split())
+                : FalseChanges.hiding(
+                        correct, group -> node.monitor(group).changes.hidden());
+    }
+
     private HostedGroup hosted(Configuration configuration, GroupDefinition group) {
         int build = Configurations.build(group);
         return new HostedGroup(
@@ -138,7 +143,10 @@ final class SimulatedEpochHost implements EpochHost {
                                 configuration.epoch(),
                                 node.monitor(group.id()))
                         .chargedTo(incarnation.cpu()),
-                world.plan.listeners ? feeds.computeIfAbsent(group.id(), id -> new ChangeFeed(Long.MAX_VALUE)) : null);
+                world.plan.listeners
+                        ? feeds.computeIfAbsent(
+                                group.id(), id -> node.monitor(id).changes.newFeed(incarnation))
+                        : null);
     }
 
     @Override

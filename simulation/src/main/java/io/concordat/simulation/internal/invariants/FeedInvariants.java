@@ -4,16 +4,21 @@ import io.concordat.bytes.Bytes;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
-/** What must hold for the changes that a client's listener gets from one group. */
+/** A listener gets every change of its group, or a gap. */
 public final class FeedInvariants {
     private final Checks checks;
     /** The commands that correct replicas have executed and not undone, by {@link CommandPosition#order}. */
     private final TreeMap<Long, Executed> executed = new TreeMap<>();
 
     private final Map<Integer, Long> settled = new TreeMap<>();
+    /** The replicas that have had wrong changes in a batch, by its index. */
+    private final TreeMap<Long, Set<Integer>> deviations = new TreeMap<>();
+
     private long newestBatch;
     private long newestRestart;
 
@@ -37,6 +42,17 @@ public final class FeedInvariants {
         newestBatch = Math.max(newestBatch, index);
     }
 
+    /** A replica whose state is damaged has other changes in the batch {@code index} than the others. */
+    public void deviates(int node, long index) {
+        deviations.computeIfAbsent(index, first -> new TreeSet<>()).add(node);
+    }
+
+    /** Whether the replicas with the right changes may be too few to outvote those with wrong ones. */
+    private boolean mayMislead(long index) {
+        int deviating = deviations.getOrDefault(index, Set.of()).size();
+        return deviating > 1 || (deviating == 1 && index <= newestRestart);
+    }
+
     /** The newest batch with a command; 0 if there is none. */
     public long newestChange() {
         return executed.isEmpty() ? 0 : CommandPosition.indexOf(executed.lastKey());
@@ -47,12 +63,12 @@ public final class FeedInvariants {
         checks.require(index > last, "changes-once", () -> "a listener gets batch " + index + " after " + last);
         SortedMap<Long, Executed> skipped = between(last, Math.max(last, index - 1));
         checks.require(
-                skipped.isEmpty(),
+                skipped.keySet().stream().allMatch(order -> mayMislead(CommandPosition.indexOf(order))),
                 "changes-complete",
                 () -> "a listener gets batch " + index + " after " + last + ", without " + skipped.values());
         List<Executed> real = List.copyOf(between(index - 1, index).values());
         checks.require(
-                index <= newestBatch && commands.equals(real),
+                index <= newestBatch && (commands.equals(real) || mayMislead(index)),
                 "changes-are-real",
                 () -> "a listener gets " + commands + " in batch " + index + ", which has " + real);
     }

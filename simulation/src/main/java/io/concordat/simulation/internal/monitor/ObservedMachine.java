@@ -150,6 +150,9 @@ public final class ObservedMachine implements StateMachine {
         lastCommand = command.bytes();
         monitor.executes(epoch, index, command.clientKey());
         invariants.execution.follows(node, stored(LAST_COMMAND, 0), position);
+        if (monitor.damage.pending()) {
+            monitor.changes.deviate(command);
+        }
         storeLast(position);
         invariants.execution.sessionCommand(node, command.session(), command.number(), index);
         invariants.clients.executes(command.session(), command.clusterNanos());
@@ -183,7 +186,7 @@ public final class ObservedMachine implements StateMachine {
     }
 
     /** Such a command begins with the length of a name. An id begins with a zero. */
-    private static boolean forService(Bytes command) {
+    static boolean forService(Bytes command) {
         return !command.isEmpty() && command.get(0) != 0;
     }
 

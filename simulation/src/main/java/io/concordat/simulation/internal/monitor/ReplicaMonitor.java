@@ -55,6 +55,7 @@ public final class ReplicaMonitor implements DiskImage.Listener {
 
     public final StateDamage damage;
     public final SentMessages messages;
+    public final ObservedChanges changes;
 
     /** From the moment when a state machine gives up after an undone call, until its successor is opened. */
     @Nullable
@@ -98,6 +99,7 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         this.image = new DiskImage(group, this);
         this.damage = new StateDamage(node, invariants.states);
         this.messages = new SentMessages(world, this);
+        this.changes = new ObservedChanges(node, invariants, world);
     }
 
     public int group() {
@@ -592,7 +594,15 @@ public final class ReplicaMonitor implements DiskImage.Listener {
                 invariants.states.outvoted(node);
             }
             damage.outvoted(avoids);
+            if (avoids) {
+                changes.outvoted();
+            }
             inner.avoidLeading(avoids);
+        }
+
+        @Override
+        public void announceCommit() {
+            inner.announceCommit();
         }
 
         @Override
