@@ -12,8 +12,9 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Packs the POMs and jars of a built clone as the bundle that Maven Central's portal accepts: a zip file in the layout
- * of a repository, with a signature and checksums beside every file. Maven's own plugins for this also upload, so this
- * class, which opens no connection, does it instead.
+ * of a repository, with a signature and checksums beside every file. It opens no connection. Maven's plugins for
+ * signing and deploying could write these files, but they check neither {@link CentralRules} nor, without GnuPG,
+ * whether the key may sign.
  */
 public final class Bundle {
     private Bundle() {}

@@ -18,6 +18,7 @@ import org.bouncycastle.openpgp.PGPSignatureGenerator;
 import org.bouncycastle.openpgp.PGPSignatureList;
 import org.bouncycastle.openpgp.PGPSignatureSubpacketGenerator;
 import org.bouncycastle.openpgp.PGPUtil;
+import org.bouncycastle.openpgp.api.OpenPGPCertificate;
 import org.bouncycastle.openpgp.bc.BcPGPObjectFactory;
 import org.bouncycastle.openpgp.operator.bc.BcPBESecretKeyDecryptorBuilder;
 import org.bouncycastle.openpgp.operator.bc.BcPGPContentSignerBuilder;
@@ -33,11 +34,7 @@ record SigningKey(PGPPublicKey publicKey, PGPPrivateKey privateKey) {
             throw new IOException("the file has no secret primary key; use gpg --export-secret-keys");
         }
         PGPSecretKey primary = ring.getSecretKey();
-        long seconds = primary.getPublicKey().getValidSeconds();
-        Instant end = primary.getPublicKey().getCreationTime().toInstant().plusSeconds(seconds);
-        if (seconds > 0 && end.isBefore(Instant.now())) {
-            throw new IOException("the key expired at " + end);
-        }
+        requireValidForSigning(ring);
         try {
             return new SigningKey(
                     primary.getPublicKey(),
@@ -45,6 +42,23 @@ record SigningKey(PGPPublicKey publicKey, PGPPrivateKey privateKey) {
                             .build(passphrase.toCharArray())));
         } catch (PGPException e) {
             throw new IOException("cannot unlock the key; set CONCORDAT_SIGNING_PASSPHRASE to its passphrase", e);
+        }
+    }
+
+    /** Any key can compute a signature, but verifiers accept it only if the key's certificate allows it. */
+    private static void requireValidForSigning(PGPSecretKeyRing ring) throws IOException {
+        long seconds = ring.getPublicKey().getValidSeconds();
+        Instant end = ring.getPublicKey().getCreationTime().toInstant().plusSeconds(seconds);
+        if (seconds > 0 && end.isBefore(Instant.now())) {
+            throw new IOException("the key expired at " + end);
+        }
+        if (ring.getPublicKey().hasRevocation()) {
+            throw new IOException("the key has been revoked");
+        }
+        OpenPGPCertificate certificate = new OpenPGPCertificate(ring.toCertificate());
+        if (!certificate.getSigningKeys().contains(certificate.getPrimaryKey())) {
+            throw new IOException("the primary key may not sign, and subkeys are not used;"
+                    + " it needs a valid self-signature with the usage S, as gpg --list-keys shows it");
         }
     }
 

@@ -19,11 +19,15 @@ import org.bouncycastle.bcpg.HashAlgorithmTags;
 import org.bouncycastle.bcpg.PublicKeyAlgorithmTags;
 import org.bouncycastle.bcpg.PublicKeyPacket;
 import org.bouncycastle.bcpg.SymmetricKeyAlgorithmTags;
+import org.bouncycastle.bcpg.sig.KeyFlags;
 import org.bouncycastle.crypto.generators.Ed25519KeyPairGenerator;
 import org.bouncycastle.crypto.params.Ed25519KeyGenerationParameters;
 import org.bouncycastle.openpgp.PGPException;
 import org.bouncycastle.openpgp.PGPKeyRingGenerator;
+import org.bouncycastle.openpgp.PGPPublicKey;
+import org.bouncycastle.openpgp.PGPSecretKeyRing;
 import org.bouncycastle.openpgp.PGPSignature;
+import org.bouncycastle.openpgp.PGPSignatureGenerator;
 import org.bouncycastle.openpgp.PGPSignatureSubpacketGenerator;
 import org.bouncycastle.openpgp.operator.bc.BcPBESecretKeyEncryptorBuilder;
 import org.bouncycastle.openpgp.operator.bc.BcPGPContentSignerBuilder;
@@ -71,11 +75,17 @@ class BundleTest {
     }
 
     private static PGPKeyRingGenerator newKey(long validSeconds) throws PGPException {
+        return newKey(validSeconds, KeyFlags.CERTIFY_OTHER | KeyFlags.SIGN_DATA);
+    }
+
+    private static PGPKeyRingGenerator newKey(long validSeconds, int usage) throws PGPException {
         Ed25519KeyPairGenerator pairs = new Ed25519KeyPairGenerator();
         pairs.init(new Ed25519KeyGenerationParameters(new SecureRandom()));
         int algorithm = PublicKeyAlgorithmTags.EDDSA_LEGACY;
         Date created = Date.from(Instant.now().minusSeconds(3_600));
         PGPSignatureSubpacketGenerator validity = new PGPSignatureSubpacketGenerator();
+        validity.setSignatureCreationTime(false, created);
+        validity.setKeyFlags(false, usage);
         validity.setKeyExpirationTime(false, validSeconds);
         return new PGPKeyRingGenerator(
                 PGPSignature.POSITIVE_CERTIFICATION,
@@ -103,7 +113,8 @@ class BundleTest {
                 .containsKeys(
                         Bundle.pom(ROOT).stem() + ".pom",
                         Bundle.pom(ROOT.resolve("bom")).stem() + ".pom");
-        assertThat(bundle.keySet()).noneMatch(path -> path.matches(".*-(examples|compatibility|release)/.*"));
+        assertThat(bundle.keySet())
+                .noneMatch(path -> path.matches(".*-(acceptance|examples|compatibility|release)/.*"));
         assertThat(new String(bundle.get(node + ".jar.asc"), StandardCharsets.US_ASCII))
                 .startsWith("-----BEGIN PGP SIGNATURE-----");
     }
@@ -135,6 +146,27 @@ class BundleTest {
         Files.writeString(other.resolve("pom.xml"), pom.replaceFirst("</version>", "-SNAPSHOT</version>"));
         assertThatThrownBy(() -> Bundle.write(other, key, other.resolve("out"))).hasMessageContaining("is a snapshot");
         assertThat(other.resolve("out")).doesNotExist();
+    }
+
+    @Test
+    void aKeyThatMayOnlyCertifyIsRefused() throws IOException, PGPException {
+        byte[] secret =
+                newKey(0, KeyFlags.CERTIFY_OTHER).generateSecretKeyRing().getEncoded();
+        assertThatThrownBy(() -> SigningKey.read(secret, PASSPHRASE)).hasMessageContaining("may not sign");
+    }
+
+    @Test
+    void aRevokedKeyIsRefused() throws IOException, PGPException {
+        PGPSecretKeyRing ring = newKey(0).generateSecretKeyRing();
+        PGPPublicKey primary = ring.getPublicKey();
+        PGPSignatureGenerator revocation = new PGPSignatureGenerator(
+                new BcPGPContentSignerBuilder(primary.getAlgorithm(), HashAlgorithmTags.SHA256), primary);
+        revocation.init(
+                PGPSignature.KEY_REVOCATION,
+                SigningKey.read(ring.getEncoded(), PASSPHRASE).privateKey());
+        PGPPublicKey revoked = PGPPublicKey.addCertification(primary, revocation.generateCertification(primary));
+        byte[] secret = PGPSecretKeyRing.insertOrReplacePublicKey(ring, revoked).getEncoded();
+        assertThatThrownBy(() -> SigningKey.read(secret, PASSPHRASE)).hasMessageContaining("revoked");
     }
 
     @Test
