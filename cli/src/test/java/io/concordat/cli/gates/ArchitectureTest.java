@@ -104,10 +104,7 @@ class ArchitectureTest {
 
     @Test
     void internalPackagesUseOnlyWhatIsBelowThem() {
-        Exceptions exceptions = Exceptions.read("order");
-        assertThat(exceptions.beyond(PackageOrder.violations(ours, PackageOrder.TOP_DOWN)))
-                .isEmpty();
-        assertThat(exceptions.unused()).isEmpty();
+        assertThat(PackageOrder.violations(ours, PackageOrder.TOP_DOWN)).isEmpty();
     }
 
     @Test
@@ -130,13 +127,11 @@ class ArchitectureTest {
 
     @Test
     void fewFilesDependOnEachOtherInACircle() {
-        Exceptions exceptions = Exceptions.read("circle");
         List<String> circles = Circles.of(ours).stream()
                 .filter(circle -> circle.size() > FILES_OF_A_CIRCLE)
                 .map(circle -> circle.size() + " files: " + String.join(" ", circle))
                 .toList();
-        assertThat(exceptions.beyond(circles)).isEmpty();
-        assertThat(exceptions.unused()).isEmpty();
+        assertThat(circles).isEmpty();
     }
 
     /** A name should lead to one file. Released names must stay, and generated ones are not ours to choose. */

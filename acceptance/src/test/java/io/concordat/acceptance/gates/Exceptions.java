@@ -1,4 +1,4 @@
-package io.concordat.cli.gates;
+package io.concordat.acceptance.gates;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -17,7 +17,7 @@ final class Exceptions {
 
     static Exceptions read(String rule) {
         Exceptions exceptions = new Exceptions();
-        SourceTree.read(SourceTree.root().resolve("cli/src/test/resources/house-exceptions.txt"))
+        SourceTree.read(SourceTree.root().resolve("acceptance/src/test/resources/house-exceptions.txt"))
                 .lines()
                 .filter(line -> line.startsWith(rule + ": "))
                 .forEach(line -> exceptions.allowed.add(withoutReason(line).substring(rule.length() + 2)));

@@ -1,4 +1,4 @@
-package io.concordat.cli.gates;
+package io.concordat.acceptance.gates;
 
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;

@@ -1,4 +1,4 @@
-package io.concordat.cli.gates;
+package io.concordat.acceptance.gates;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
