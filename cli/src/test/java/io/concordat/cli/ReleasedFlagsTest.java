@@ -7,7 +7,6 @@ import io.concordat.files.ConfigKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
@@ -17,18 +16,19 @@ class ReleasedFlagsTest {
     private static final CommandLine PROGRAM = Main.whole();
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1", "0.2", "0.3"})
+    @ValueSource(strings = {"0.1", "0.2", "0.3", "0.4"})
     void everyReleasedCommandAndFlagStillExists(String release) throws IOException {
         assertThat(Files.readAllLines(Path.of("src/test/resources/released", release, "flags.txt")))
                 .isNotEmpty()
                 .allSatisfy(ReleasedFlagsTest::exists);
     }
 
-    @Test
-    void everyReleasedSettingStillExists() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.3", "0.4"})
+    void everyReleasedSettingStillExists(String release) throws IOException {
         assertThat(ConfigKeys.all())
                 .map(ConfigKey::name)
-                .containsAll(Files.readAllLines(Path.of("src/test/resources/released/0.3/settings.txt")));
+                .containsAll(Files.readAllLines(Path.of("src/test/resources/released", release, "settings.txt")));
     }
 
     private static void exists(String line) {

@@ -3,18 +3,25 @@ package io.concordat.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.api.Group;
 import io.concordat.api.StateMachine;
+import io.concordat.remote.ConcordatClient;
+import io.concordat.services.lock.LockClient;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.integration.support.locks.LockRegistry;
 
-/** What release 0.3 has offered to applications. If this test fails, add and deprecate instead. */
+/** What releases 0.3 and 0.4 have offered to applications. If this test fails, add and deprecate instead. */
 class ReleasedStarterTest {
     private static final Path META_INF = Path.of("src/main/resources/META-INF");
 
@@ -27,6 +34,24 @@ class ReleasedStarterTest {
                 .extracting(RecordComponent::getName)
                 .containsExactly("group", "machines");
         assertThat(HostedMachine.class.getModifiers()).matches(Modifier::isPublic);
+    }
+
+    @Test
+    void theLockAdaptersKeepTheirConstructorsAndMethods() throws NoSuchMethodException {
+        Class<?> provider = ConcordatLockProvider.class;
+        Class<?> registry = ConcordatLockRegistry.class;
+
+        assertThat(provider).isPublic().isAssignableTo(ExtensibleLockProvider.class);
+        assertThat(provider.getConstructors())
+                .extracting(each -> List.<Class<?>>of(each.getParameterTypes()))
+                .contains(List.of(ConcordatClient.class, String.class), List.of(Group.class, String.class));
+        assertThat(provider.getMethod("fence", String.class).getReturnType()).isEqualTo(long.class);
+        assertThat(registry).isPublic().isAssignableTo(LockRegistry.class);
+        assertThat(registry.getConstructors())
+                .extracting(each -> List.<Class<?>>of(each.getParameterTypes()))
+                .contains(List.of(ConcordatClient.class, String.class), List.of(LockClient.class, String.class));
+        assertThat(registry.getMethod("obtain", Object.class).getReturnType()).isEqualTo(Lock.class);
+        assertThat(registry.getMethod("fence", Object.class).getReturnType()).isEqualTo(long.class);
     }
 
     /** Applications name the class in {@code spring.autoconfigure.exclude}. */
@@ -53,6 +78,7 @@ class ReleasedStarterTest {
                 "concordat.client.peers",
                 "concordat.client.secret-file",
                 "concordat.client.timeout",
+                "concordat.locks.prefix",
                 "management.health.concordat.enabled"
             })
     void everyReleasedPropertyStillExists(String property) {

@@ -102,6 +102,10 @@ final class Sample implements AutoCloseable {
         return !isFormatOne() && !name.startsWith("0.2");
     }
 
+    boolean hasEtcdUsers() {
+        return hasDiary() && !name.startsWith("0.3");
+    }
+
     List<Path> homes() {
         return IntStream.rangeClosed(1, 4)
                 .mapToObj(node -> directory.resolve("node-" + node))

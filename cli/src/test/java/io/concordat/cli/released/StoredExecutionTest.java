@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random logs of sessions and services, with the state hash that a release computed after each batch. */
@@ -53,12 +54,13 @@ class StoredExecutionTest {
         }
     }
 
-    @Test
-    void everyBatchOfAllServicesGivesTheStateOfRevisionThree() throws Exception {
-        Settings rules = EpochSettings.encode(EpochStart.PLAIN.withRevision(3), Settings.NONE);
+    @ParameterizedTest
+    @CsvSource({"0.3, 3", "0.4, 4"})
+    void everyBatchOfAllServicesGivesTheStateOfItsRevision(String release, int revision) throws Exception {
+        Settings rules = EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE);
         List<String> services = List.of("counter", "lock", "limiter", "etcd");
         GroupMachine machine = open(new MerkleState(), rules, services);
-        for (Step step : steps("0.3")) {
+        for (Step step : steps(release)) {
             machine.apply(step.entry());
             assertThat(machine.freeze().root())
                     .as("after %s", step.entry().batch())
