@@ -229,12 +229,15 @@ final class Catchup {
                 .ifPresent(limit -> core.time.follow(limit, core.now()));
     }
 
-    /** Proposals with a later time than a quorum accepts would wait there, each of them. */
+    /**
+     * Proposals with a later time than a quorum accepts would wait there, each of them. With too few recent beats, as
+     * after a sleep, the last bound stays: the backups have not regained the time that they have lost.
+     */
     private void boundTime() {
         Stream<Long> limits = peers.values().stream()
                 .filter(peer -> !peer.beat.silent() && core.now() - peer.beatAt < 3 * core.config.idleBeatNanos())
                 .map(peer -> peer.beat.time() + core.now() - peer.beatAt);
-        core.time.acceptable(reachedBy(core.quorums.quorum() - 1, limits).orElse(Long.MAX_VALUE), core.now());
+        reachedBy(core.quorums.quorum() - 1, limits).ifPresent(limit -> core.time.acceptable(limit, core.now()));
     }
 
     /** The highest value that so many {@code replicas} reach. */

@@ -35,6 +35,7 @@ final class PbftCore {
     final Limits limits;
     final SigningGuard guard;
     final StepOutput out;
+    final OwnWrites writes = new OwnWrites();
     final CurrentView view;
     final ClusterTime time;
     final SlotWindow slots;

@@ -108,7 +108,7 @@ public final class PbftProtocol implements Protocol {
         }
         core.out.announce(role(), core.view.number(), leader());
         filter.update();
-        core.out.flush(execution.tail(), effects);
+        core.writes.issued(core.out.flush(execution.tail(), effects));
     }
 
     private void announceIntake() {
@@ -363,6 +363,7 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.WriteDone event) {
+            core.writes.synced(event.ioSeq());
             execution.writeDone(event.ioSeq());
         }
 

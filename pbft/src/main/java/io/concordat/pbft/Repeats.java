@@ -6,11 +6,13 @@ import java.util.Map;
 /**
  * When one member gets again what its beats show as missing. A missing message is usually still queued, not lost, and
  * each copy makes that queue longer. So a repeat needs a gap that has lasted, or a new connection. Each further repeat
- * waits twice as long, up to 2 T.
+ * waits twice as long, up to 2 T. A wait begins when the last copy can have left, which is after the own disk has
+ * synced what was written before it.
  */
 final class Repeats {
     private final long requestNanos;
     private final Map<Subject, Gap> gaps = new EnumMap<>(Subject.class);
+    private final OwnWrites writes;
     private boolean lost;
 
     /** What can be missing, and the first wait for it in eighths of T. Long messages wait longer. */
@@ -30,9 +32,10 @@ final class Repeats {
         }
     }
 
-    private record Gap(long view, long index, long since, long pause) {}
+    private record Gap(long view, long index, long since, long pause, long afterWrite) {}
 
-    Repeats(long requestNanos) {
+    Repeats(long requestNanos, OwnWrites writes) {
+        this.writes = writes;
         this.requestNanos = requestNanos;
     }
 
@@ -51,13 +54,17 @@ final class Repeats {
         long first = requestNanos / 8 * subject.eighths;
         Gap gap = gaps.get(subject);
         if (gap == null || gap.view() != view || gap.index() != index || lost) {
-            gaps.put(subject, new Gap(view, index, now, first));
+            gaps.put(subject, new Gap(view, index, now, first, writes.last()));
             return lost && subject != Subject.RELAYED_VIEW;
+        }
+        if (!writes.isSynced(gap.afterWrite())) {
+            gaps.put(subject, new Gap(view, index, now, gap.pause(), gap.afterWrite()));
+            return false;
         }
         if (now - gap.since() < gap.pause()) {
             return false;
         }
-        gaps.put(subject, new Gap(view, index, now, 2 * Math.min(requestNanos, gap.pause())));
+        gaps.put(subject, new Gap(view, index, now, 2 * Math.min(requestNanos, gap.pause()), writes.last()));
         return true;
     }
 }

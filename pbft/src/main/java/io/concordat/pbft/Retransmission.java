@@ -120,6 +120,6 @@ final class Retransmission {
     }
 
     private Repeats repeatsTo(int member) {
-        return repeats.computeIfAbsent(member, same -> new Repeats(core.config.requestNanos()));
+        return repeats.computeIfAbsent(member, same -> new Repeats(core.config.requestNanos(), core.writes));
     }
 }

@@ -60,6 +60,20 @@ class LostClusterTimeTest {
         assertThat(group.member(2).view()).isLessThanOrEqualTo(1);
     }
 
+    @Test
+    void aPrimaryThatWakesUpStillProposesATimeThatItsBackupsAccept() {
+        proposeWithDelay(650);
+        group.pass(600);
+        // A sleeping group has no ticks and no beats, and its members wake up one by one.
+        group.now += 10 * SECOND;
+        group.member(2).step(new Event.Tick());
+        group.settle();
+
+        group.requests(1);
+
+        assertThat(group.executed()).containsOnly(63L);
+    }
+
     private void proposeWithDelay(long millis) {
         group.lose(f -> f.message() instanceof PrePrepare);
         for (int batch = 0; batch < 60; batch++) {

@@ -118,6 +118,21 @@ class RetransmissionTest {
         assertThat(group.member(4).protocol.status().leader()).isEqualTo(2);
     }
 
+    @Test
+    void repeatsDoNotPileUpBehindAStalledDisk() {
+        group.pass(600);
+        group.member(2).diskBlocked = true;
+        group.deliver(new TestGroup.Flight(4, 3, TestSignatures.complaints(0, 3, 4)));
+        group.pass(3_500);
+
+        group.member(2).diskBlocked = false;
+        group.pass(100);
+
+        assertThat(group.sent)
+                .filteredOn(flight -> flight.to() == 4 && flight.message() instanceof NewView)
+                .hasSize(1);
+    }
+
     /** A cold member needs seconds for its hundreds of signatures. */
     @Test
     void eachRepeatOfANewViewWaitsTwiceAsLong() {
