@@ -9,6 +9,10 @@
   <artifactId>concordat-records</artifactId>
   <name>Concordat records</name>
   <description>Encodes records and sealed interfaces as commands and replies, without code of one's own.</description>
+  <properties>
+    <!-- The oldest that is supported. -->
+    <jackson.other>2.14.3</jackson.other>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>
@@ -23,4 +27,39 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>other-jackson</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>VerdictsTest</include>
+              </includes>
+              <reportNameSuffix>jackson-${jackson.other}</reportNameSuffix>
+              <classpathDependencyExcludes>
+                <exclude>com.fasterxml.jackson.*:*</exclude>
+              </classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <additionalClasspathDependency>
+                  <groupId>com.fasterxml.jackson.dataformat</groupId>
+                  <artifactId>jackson-dataformat-cbor</artifactId>
+                  <version>${jackson.other}</version>
+                </additionalClasspathDependency>
+              </additionalClasspathDependencies>
+              <systemPropertyVariables>
+                <concordat.jackson>${jackson.other}</concordat.jackson>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

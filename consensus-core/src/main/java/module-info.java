@@ -60,6 +60,7 @@ module io.concordat.core {
             io.concordat.etcd,
             io.concordat.net,
             io.concordat.node,
+            io.concordat.records,
             io.concordat.remote,
             io.concordat.services,
             io.concordat.simulation,

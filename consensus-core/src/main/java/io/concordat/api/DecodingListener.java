@@ -4,11 +4,15 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.feed.internal.GapHandling;
 import io.concordat.feed.internal.UnusableChanges;
+import io.concordat.runtime.internal.OldRevisionCall;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Decodes changes for a typed listener. */
 class DecodingListener<Q, R> implements Changes.Listener {
+    /** The group has accepted the command, perhaps under the more lenient rules of an old revision. */
+    private static final OldRevisionCall EXECUTED = new OldRevisionCall(OldRevisionCall.LAST_REVISION, what -> {});
+
     private final Codec.Pair<Q, R> codec;
     private final TypedChanges.Listener<Q, R> listener;
     private long changedWithoutCommand;
@@ -60,7 +64,7 @@ class DecodingListener<Q, R> implements Changes.Listener {
                 throw new MalformedException("the group does not host a typed state machine");
             }
             return new TypedChanges.Change<>(
-                    new CheckedCodec<>(codec.requests(), "requests").decode(change.command()),
+                    EXECUTED.run(() -> new CheckedCodec<>(codec.requests(), "requests").decode(change.command())),
                     new CheckedCodec<>(codec.replies(), "replies").decode(reply.slice(1, reply.length() - 1)));
         } catch (MalformedException | RuntimeException | AssertionError e) {
             throw new UnusableChanges(new IllegalStateException(

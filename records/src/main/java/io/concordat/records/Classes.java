@@ -1,13 +1,19 @@
 package io.concordat.records;
 
+import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Questions to reflection. */
@@ -70,5 +76,28 @@ final class Classes {
         } catch (IllegalArgumentException notOpen) {
             return false;
         }
+    }
+
+    /** Whether the type, a supertype or one of their members has an annotation that Jackson reads. */
+    static boolean hasJacksonAnnotations(Class<?> type) {
+        if (inJdk(type)) {
+            return false;
+        }
+        List<AnnotatedElement> parts = new ArrayList<>(List.of(type.getDeclaredFields()));
+        parts.add(type);
+        Stream.<Executable>concat(
+                        Arrays.stream(type.getDeclaredMethods()), Arrays.stream(type.getDeclaredConstructors()))
+                .forEach(code -> {
+                    parts.add(code);
+                    parts.addAll(List.of(code.getParameters()));
+                });
+        return parts.stream()
+                        .flatMap(part -> Arrays.stream(part.getAnnotations()))
+                        .map(Annotation::annotationType)
+                        .anyMatch(each -> each.getName().startsWith("java.beans.")
+                                || each.isAnnotationPresent(JacksonAnnotation.class)
+                                || each.isAnnotationPresent(JacksonAnnotationsInside.class))
+                || Stream.concat(Stream.ofNullable(type.getSuperclass()), Arrays.stream(type.getInterfaces()))
+                        .anyMatch(Classes::hasJacksonAnnotations);
     }
 }

@@ -1,6 +1,5 @@
 package io.concordat.records;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -9,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.dataformat.cbor.CBORConstants;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import io.concordat.bytes.Bytes;
+import io.concordat.records.internal.cbor.CborInput;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -45,23 +45,20 @@ final class InputLimits {
         }
     }
 
-    static void check(JsonFactory factory, Bytes bytes) throws IOException {
-        checkHeads(bytes);
-        try (JsonParser parser = factory.createParser(bytes.backingArray(), bytes.backingOffset(), bytes.length())) {
-            int depth = 0;
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token.isStructStart()) {
-                    checkDepth(++depth);
-                } else if (token.isStructEnd()) {
-                    depth--;
-                } else if (token == JsonToken.FIELD_NAME) {
-                    checkKey(parser.currentName());
-                } else if (token.isNumeric() && parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
-                    checkSize(parser.getBigIntegerValue());
-                } else if (token.isNumeric() && parser.getNumberType() == JsonParser.NumberType.BIG_DECIMAL) {
-                    checkSize(parser.getDecimalValue().unscaledValue());
-                    checkScale(parser.getDecimalValue(), MAX_SCALE);
-                }
+    static void check(JsonParser parser) throws IOException {
+        int depth = 0;
+        for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+            if (token.isStructStart()) {
+                checkDepth(++depth);
+            } else if (token.isStructEnd()) {
+                depth--;
+            } else if (token == JsonToken.FIELD_NAME) {
+                checkKey(parser.currentName());
+            } else if (token.isNumeric() && parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
+                checkSize(parser.getBigIntegerValue());
+            } else if (token.isNumeric() && parser.getNumberType() == JsonParser.NumberType.BIG_DECIMAL) {
+                checkSize(parser.getDecimalValue().unscaledValue());
+                checkScale(parser.getDecimalValue(), MAX_SCALE);
             }
         }
     }
@@ -100,20 +97,15 @@ final class InputLimits {
     /**
      * Walks the heads of all items (RFC 8949, section 3), because older parsers do not show all tags. References to
      * earlier strings let a few kilobytes stand for gigabytes. Decimals within decimals make the parser recurse.
+     * Regular CBOR has neither, so only old revisions need this.
      */
-    private static void checkHeads(Bytes bytes) throws IOException {
-        int at = 0;
+    static void checkHeads(Bytes bytes) throws IOException {
+        CborInput in = new CborInput(bytes);
         int decimalParts = 0;
         boolean decimalTag = false;
-        while (at < bytes.length()) {
-            int head = bytes.get(at++) & 0xff;
-            int major = head >> 5;
-            int info = head & 31;
-            long argument = info < 24 ? info : 0;
-            int width = info >= 24 && info <= 27 ? 1 << (info - 24) : 0;
-            for (int i = 0; i < width && at < bytes.length(); i++) {
-                argument = (argument << 8) | (bytes.get(at++) & 0xff);
-            }
+        while (!in.atEnd()) {
+            int major = in.next();
+            long argument = in.argument();
             if (major == CBORConstants.MAJOR_TYPE_TAG && argument == STRING_REFERENCES_TAG) {
                 throw new IOException("references to strings are not supported");
             }
@@ -121,17 +113,13 @@ final class InputLimits {
                 decimalTag |= argument == CBORConstants.TAG_DECIMAL_FRACTION;
                 continue;
             }
-            if (decimalParts > 0
-                    && (major > CBORConstants.MAJOR_TYPE_BYTES || info == CBORConstants.SUFFIX_INDEFINITE)) {
+            if (decimalParts > 0 && (major > CBORConstants.MAJOR_TYPE_BYTES || in.indefinite())) {
                 throw new IOException("the parts of a decimal number are not integers");
             }
             decimalParts = decimalTag && major == CBORConstants.MAJOR_TYPE_ARRAY ? 2 : Math.max(0, decimalParts - 1);
             decimalTag = false;
             if (major == CBORConstants.MAJOR_TYPE_BYTES || major == CBORConstants.MAJOR_TYPE_TEXT) {
-                if (argument < 0 || argument > bytes.length() - at) {
-                    throw new IOException("a string is longer than the input");
-                }
-                at += (int) argument;
+                in.content();
             }
         }
     }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.dataformat.cbor.CBORParser;
+import io.concordat.records.internal.legacy.ReplacedTexts;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -37,7 +38,8 @@ final class ListOrSetDeserializer extends DelegatingDeserializer {
 
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
-        boolean set = parser instanceof CBORParser cbor && cbor.getCurrentTag() == SET_TAG;
+        JsonParser source = parser instanceof ReplacedTexts old ? old.delegate() : parser;
+        boolean set = source instanceof CBORParser cbor && cbor.getCurrentTag() == SET_TAG;
         Object list = _delegatee.deserialize(parser, context);
         return set ? new LinkedHashSet<>((Collection<?>) list) : list;
     }

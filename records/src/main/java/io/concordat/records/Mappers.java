@@ -21,8 +21,19 @@ import java.util.Locale;
 final class Mappers {
     private Mappers() {}
 
-    /** A mapper shares no cache with others: it would keep the classes of an unloaded application alive. */
     static ObjectMapper create(Class<?> root, Form form, MachineVersion version) {
+        return builder(root, form, version, false).build();
+    }
+
+    /** For reading. It refuses what the versions of Jackson would read differently. */
+    static ObjectMapper forRegularInput(Class<?> root, MachineVersion version) {
+        return builder(root, Form.PLAIN, version, true)
+                .addModule(Conversions.module())
+                .build();
+    }
+
+    /** A mapper shares no cache with others: it would keep the classes of an unloaded application alive. */
+    private static CBORMapper.Builder builder(Class<?> root, Form form, MachineVersion version, boolean regular) {
         CBORFactory factory = CBORFactory.builder()
                 // The table of names is shared by all requests of a process: with it the result of one would depend
                 // on those before it, and replicas would differ.
@@ -33,7 +44,7 @@ final class Mappers {
         LookupCache<Object, JavaType> types = new LRUMap<>(16, 200);
         return CBORMapper.builder(factory)
                 .typeFactory(TypeFactory.defaultInstance().withCache(types).withClassLoader(root.getClassLoader()))
-                .annotationIntrospector(new SealedTypes(version) {
+                .annotationIntrospector(new SealedTypes(version, regular) {
                     private static final long serialVersionUID = 1L;
 
                     @Override
@@ -61,7 +72,6 @@ final class Mappers {
                 // Components are written in alphabetical order, so that the bytes do not depend on the JVM.
                 .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
                 .defaultPropertyInclusion(
-                        JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
-                .build();
+                        JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS));
     }
 }

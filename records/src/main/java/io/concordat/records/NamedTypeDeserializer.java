@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
 import com.fasterxml.jackson.databind.jsontype.impl.AsArrayTypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
+import io.concordat.records.internal.cbor.IrregularInput;
 import java.io.IOException;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
@@ -20,18 +21,22 @@ import org.jspecify.annotations.Nullable;
 final class NamedTypeDeserializer extends AsArrayTypeDeserializer {
     private static final long serialVersionUID = 1L;
 
-    private NamedTypeDeserializer(AsArrayTypeDeserializer named, @Nullable BeanProperty property) {
+    private final boolean regular;
+
+    private NamedTypeDeserializer(AsArrayTypeDeserializer named, @Nullable BeanProperty property, boolean regular) {
         super(named, property);
+        this.regular = regular;
     }
 
-    static TypeResolverBuilder<?> resolver() {
+    /** @param regular whether to refuse {@code [name, null]}, which Jackson accepts from 2.19 on */
+    static TypeResolverBuilder<?> resolver(boolean regular) {
         StdTypeResolverBuilder resolver = new StdTypeResolverBuilder() {
             @Override
             public TypeDeserializer buildTypeDeserializer(
                     DeserializationConfig config, JavaType base, Collection<NamedType> cases) {
                 TypeDeserializer named = super.buildTypeDeserializer(config, base, cases);
-                return base.isRecordType() || base.isEnumType()
-                        ? new NamedTypeDeserializer((AsArrayTypeDeserializer) named, null)
+                return named instanceof AsArrayTypeDeserializer array
+                        ? new NamedTypeDeserializer(array, null, regular)
                         : named;
             }
         };
@@ -40,13 +45,18 @@ final class NamedTypeDeserializer extends AsArrayTypeDeserializer {
 
     @Override
     public TypeDeserializer forProperty(@Nullable BeanProperty property) {
-        return new NamedTypeDeserializer(this, property);
+        return new NamedTypeDeserializer(this, property, regular);
     }
 
     @Override
-    protected Object _deserialize(JsonParser parser, DeserializationContext context) throws IOException {
-        return parser.hasToken(JsonToken.START_ARRAY)
-                ? super._deserialize(parser, context)
-                : context.findContextualValueDeserializer(_baseType, _property).deserialize(parser, context);
+    protected @Nullable Object _deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+        if (!parser.hasToken(JsonToken.START_ARRAY) && (_baseType.isRecordType() || _baseType.isEnumType())) {
+            return context.findContextualValueDeserializer(_baseType, _property).deserialize(parser, context);
+        }
+        Object value = super._deserialize(parser, context);
+        if (value == null && regular) {
+            throw new IrregularInput("a case of a sealed type has a name, but no value");
+        }
+        return value;
     }
 }

@@ -2,11 +2,11 @@ package io.concordat.records;
 
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import io.concordat.api.Codec;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.runtime.internal.OldRevisionCall;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +40,7 @@ public final class RecordCodec<T> implements Codec<T> {
             new PerClass<>(type -> new RecordCodec<>(type, MachineVersion.NEWEST));
 
     private final Class<T> type;
-    private final ObjectReader reader;
+    private final ValueReader<T> reader;
     private final Map<Form, ObjectWriter> writers = new ConcurrentHashMap<>();
     private final MachineVersion version;
     private final Map<String, RecordCodec<T>> byVersion = new ConcurrentHashMap<>();
@@ -53,7 +53,7 @@ public final class RecordCodec<T> implements Codec<T> {
         }
         this.version = version;
         this.type = type;
-        this.reader = mapper.readerFor(type);
+        this.reader = new ValueReader<>(type, version, mapper);
         writers.put(Form.PLAIN, mapper.writerFor(type));
     }
 
@@ -95,8 +95,9 @@ public final class RecordCodec<T> implements Codec<T> {
         if (value == null) {
             throw new IllegalArgumentException("null cannot be encoded as a " + type.getSimpleName());
         }
+        OldRevisionCall old = OldRevisionCall.current();
         try {
-            return DeepStack.ifNeeded(() -> write(value));
+            return DeepStack.ifNeeded(() -> write(value, old));
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException(
                     "a " + value.getClass().getName() + " cannot be encoded" + inVersion(value) + ": " + explain(e), e);
@@ -112,13 +113,13 @@ public final class RecordCodec<T> implements Codec<T> {
         return " in version " + version.name() + ", which lacks what a later @Since marks";
     }
 
-    private Bytes write(T value) throws IOException {
+    private Bytes write(T value, @Nullable OldRevisionCall old) throws IOException {
         Difference difference = null;
         for (Form form : Form.values()) {
             ObjectWriter writer = writers.computeIfAbsent(
                     form, f -> Mappers.create(type, f, version).writerFor(type));
             Bytes bytes = CanonicalGenerator.encode(writer, value);
-            difference = new ValueComparison().compare(value, read(bytes));
+            difference = new ValueComparison().compare(value, reader.read(bytes, old));
             if (difference == null) {
                 return bytes;
             }
@@ -128,9 +129,11 @@ public final class RecordCodec<T> implements Codec<T> {
 
     @Override
     public T decode(Bytes bytes) throws MalformedException {
+        OldRevisionCall old = OldRevisionCall.current();
         @Nullable T value;
         try {
-            value = DeepStack.ifNeeded(() -> Optional.ofNullable(read(bytes))).orElse(null);
+            value = DeepStack.ifNeeded(() -> Optional.ofNullable(reader.read(bytes, old)))
+                    .orElse(null);
         } catch (IOException | RuntimeException e) {
             // A record may refuse values in its constructor.
             throw new MalformedException("not a " + type.getSimpleName() + ": " + explain(e));
@@ -144,11 +147,6 @@ public final class RecordCodec<T> implements Codec<T> {
     @Override
     public Bytes nullBytes() {
         return CBOR_NULL;
-    }
-
-    private @Nullable T read(Bytes bytes) throws IOException {
-        InputLimits.check(reader.getFactory(), bytes);
-        return reader.readValue(bytes.backingArray(), bytes.backingOffset(), bytes.length());
     }
 
     private String explain(Exception e) {

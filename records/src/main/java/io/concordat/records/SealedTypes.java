@@ -24,8 +24,10 @@ class SealedTypes extends JacksonAnnotationIntrospector {
             Set.of(String.class, Integer.class, Long.class, Float.class, Double.class);
 
     private final transient MachineVersion version;
+    private final boolean regular;
 
-    SealedTypes(MachineVersion version) {
+    SealedTypes(MachineVersion version, boolean regular) {
+        this.regular = regular;
         this.version = version;
     }
 
@@ -33,7 +35,7 @@ class SealedTypes extends JacksonAnnotationIntrospector {
     public @Nullable TypeResolverBuilder<?> findTypeResolver(
             MapperConfig<?> config, AnnotatedClass type, JavaType base) {
         TypeResolverBuilder<?> declared = super.findTypeResolver(config, type, base);
-        return declared == null && named(type.getRawType()) ? NamedTypeDeserializer.resolver() : declared;
+        return declared == null && named(type.getRawType()) ? NamedTypeDeserializer.resolver(regular) : declared;
     }
 
     /** Also of a record itself, so that it is written alike as itself and as its interface. */

@@ -1,11 +1,13 @@
 package io.concordat.engine.internal.execution;
 
 import io.concordat.runtime.internal.Logs;
+import io.concordat.runtime.internal.OldRevisionCall;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -25,6 +27,7 @@ public final class MachineCalls {
     private volatile @Nullable Call running;
     private volatile boolean cancelled;
     private BooleanSupplier unsettled = () -> false;
+    private @Nullable OldRevisionCall old;
 
     /** One call; {@code number} tells it from earlier ones. */
     public record Call(long number, String method, Thread thread, boolean mayWrite) {}
@@ -36,6 +39,28 @@ public final class MachineCalls {
     /** While {@code differs}, the machine is not told that its state is final, so it shows none to readers. */
     public void settleUnless(BooleanSupplier differs) {
         unsettled = differs;
+    }
+
+    /** Further calls work for a log of this engine revision, and have reached {@code index}. */
+    void follow(int revision, LongSupplier index) {
+        old = revision > OldRevisionCall.LAST_REVISION
+                ? null
+                : new OldRevisionCall(revision, what -> reportIrregular(what, index.getAsLong()));
+    }
+
+    private void reportIrregular(String what, long index) {
+        long times = count(what);
+        if (Long.bitCount(times) == 1) {
+            LOG.warn(
+                    "group {}: at index {} the state machine reads irregular bytes: {} (this has happened {} times"
+                            + " before). Before engine revision 5 the version of a library decides about them, so"
+                            + " another member or an earlier run may have got another result. Check the effect of that"
+                            + " command, and correct its sender: after `concordat upgrade` such bytes are refused.",
+                    group,
+                    index,
+                    what,
+                    times - 1);
+        }
     }
 
     boolean settles() {
@@ -57,7 +82,7 @@ public final class MachineCalls {
         running = new Call(++begun, method, Thread.currentThread(), mayWrite);
         try {
             checkNotCancelled();
-            T result = code.call();
+            T result = old == null ? code.call() : old.run(code::call);
             checkNotCancelled();
             if (result == null) {
                 throw new NullPointerException("it must answer, not return null");

@@ -53,6 +53,7 @@ public final class UserMachine {
         this.moment = moment;
         this.quota = quota;
         this.changes = changes;
+        calls.follow(moment.revision(), moment::index);
         StateMachine first = source.create();
         this.store = MachineStore.open(source, first, moment.index(), state);
         this.machine = opener.open(first, moment.index() == 0 || source.newRules());

@@ -1,0 +1,69 @@
+package io.concordat.records;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import io.concordat.bytes.Bytes;
+import io.concordat.records.internal.cbor.IrregularInput;
+import io.concordat.records.internal.cbor.RegularCbor;
+import io.concordat.records.internal.legacy.ThirdRevisionInput;
+import io.concordat.runtime.internal.OldRevisionCall;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads values of one type. Jackson gets only bytes that all its supported versions read alike, because the host program
+ * chooses the version. In the log of an old engine revision it gets the others too, as it did then.
+ */
+final class ValueReader<T> {
+    private final Class<T> type;
+    private final ObjectMapper plain;
+    private final ObjectReader regular;
+
+    ValueReader(Class<T> type, MachineVersion version, ObjectMapper plain) {
+        this.type = type;
+        this.plain = plain;
+        this.regular = Mappers.forRegularInput(type, version).readerFor(type);
+    }
+
+    @Nullable
+    T read(Bytes bytes, @Nullable OldRevisionCall old) throws IOException {
+        try {
+            RegularCbor.check(bytes, InputLimits::checkDepth);
+            return read(regular, factory -> parser(factory, bytes));
+        } catch (IOException | RuntimeException refusal) {
+            if (old == null) {
+                throw refusal;
+            }
+            for (Throwable cause = refusal; cause != null; cause = cause.getCause()) {
+                if (cause instanceof IrregularInput) {
+                    old.irregular().accept("in a " + type.getSimpleName() + ", " + cause.getMessage());
+                }
+            }
+            InputLimits.checkHeads(bytes);
+            return read(
+                    plain.readerFor(type),
+                    old.revision() <= ThirdRevisionInput.REVISION
+                            ? new ThirdRevisionInput(bytes)::open
+                            : factory -> parser(factory, bytes));
+        }
+    }
+
+    private @Nullable T read(ObjectReader reader, Input input) throws IOException {
+        try (JsonParser parser = input.open(reader.getFactory())) {
+            InputLimits.check(parser);
+        }
+        try (JsonParser parser = input.open(reader.getFactory())) {
+            return reader.readValue(parser);
+        }
+    }
+
+    private static JsonParser parser(JsonFactory factory, Bytes bytes) throws IOException {
+        return factory.createParser(bytes.backingArray(), bytes.backingOffset(), bytes.length());
+    }
+
+    private interface Input {
+        JsonParser open(JsonFactory factory) throws IOException;
+    }
+}
