@@ -1,4 +1,4 @@
-/** Plants known bugs into copies of the sources, to show that tests catch them. CONTRIBUTING describes the files. */
+/** Plants known bugs into copies of the sources, to show that tests catch them. CONTRIBUTING.md has the format. */
 @NullMarked
 package io.concordat.acceptance.bugs;
 

@@ -37,7 +37,10 @@ class AcceptanceFilesTest {
                 .map(SourceTree::read)
                 .toList();
         assertThat(cited(RUN, texts)).isNotEmpty().isSubsetOf(names());
-        assertThat(cited(PATH, texts)).isNotEmpty().allMatch(path -> Files.exists(ACCEPTANCE.resolve(path)));
+        assertThat(cited(PATH, texts))
+                .isNotEmpty()
+                .filteredOn(path -> !Files.exists(ACCEPTANCE.resolve(path)))
+                .isEmpty();
     }
 
     /** Everything that the runner accepts as an argument. */
