@@ -599,8 +599,7 @@
         <main.source.checks>-proc:none</main.source.checks>
         <spotless.check.skip>true</spotless.check.skip>
         <test.jvm.speed>${test.process.speed} -Xmn192m</test.jvm.speed>
-        <test.excluded.groups>nightly | seeds | process | tool | root</test.excluded.groups>
-        <surefire.excludesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-tests.txt</surefire.excludesFile>
+        <test.excluded.groups>nightly | slow | seeds | process | tool | root</test.excluded.groups>
       </properties>
     </profile>
     <!-- .ci/run fails on new warnings. InlineMeSuggester would put Error Prone's annotations into the API. -->

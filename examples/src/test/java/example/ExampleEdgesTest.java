@@ -13,6 +13,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** The examples on another host, after a pause and in an outage. */
 @Isolated("changes the default locale")
 @Timeout(60)
+@Tag("slow")
 class ExampleEdgesTest {
     @Test
     void aTransferIsFoundAgainUnderALocaleWithOtherDigits() {

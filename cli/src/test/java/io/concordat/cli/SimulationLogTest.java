@@ -11,9 +11,11 @@ import io.concordat.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+@Tag("slow")
 class SimulationLogTest {
     private static final Simulation SIMULATION =
             Simulation.of(new RaftFactory()).time(Duration.ofSeconds(1)).seeds(1, 1);

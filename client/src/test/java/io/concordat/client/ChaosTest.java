@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Under random faults all outcomes are correct, and commands stay in order. */
+@Tag("slow")
 class ChaosTest {
     private static final int COMMANDS = 400;
 

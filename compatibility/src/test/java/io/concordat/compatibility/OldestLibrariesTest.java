@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.springframework.context.annotation.Configuration;
 
 /** The pom of this module chooses the versions. */
 @Timeout(90)
+@Tag("slow")
 class OldestLibrariesTest {
     record Booking(String seat, long cents, List<String> extras) {}
 

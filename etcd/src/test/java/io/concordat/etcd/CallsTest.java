@@ -40,9 +40,11 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The calls through gRPC, each on a new store. */
+@Tag("slow")
 class CallsTest {
     private static final String A2 = "key: 'a' create_revision: 2 mod_revision: 2 version: 1 value: '1'";
 

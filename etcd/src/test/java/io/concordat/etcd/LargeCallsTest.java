@@ -29,11 +29,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** More than the port's least budget of 16 MiB, in and out. {@code acceptance/run etcd-large} has the large forms. */
 @Timeout(120)
+@Tag("slow")
 class LargeCallsTest {
     private static final String TOO_MANY = "RESOURCE_EXHAUSTED etcdserver: too many requests";
     private static final ByteString LARGE = ByteString.copyFrom(new byte[1_000_000]);

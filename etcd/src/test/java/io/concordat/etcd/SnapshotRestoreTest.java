@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** From the port's own snapshot. {@code acceptance/run etcd-mirror} also restores that of a real etcd. */
 @Timeout(120)
+@Tag("slow")
 class SnapshotRestoreTest {
     private static final String ALL = "key: '\\0' range_end: '\\0'";
 

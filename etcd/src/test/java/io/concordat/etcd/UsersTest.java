@@ -28,10 +28,12 @@ import java.util.Map;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users and roles at the port of one store. Hashes are slow, so the tests share the store and a user. */
+@Tag("slow")
 class UsersTest {
     private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
     private static final String NO_USER = "INVALID_ARGUMENT etcdserver: user name is empty";

@@ -27,11 +27,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Clients that have a key and use it to hold as much of a node as they can. */
 @Timeout(60)
+@Tag("slow")
 class FloodTest {
     private final Recorder node = new Recorder(22);
     private final List<Socket> sockets = new ArrayList<>();

@@ -25,11 +25,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Hostile connections do not disturb the other clients and nodes. */
 @Timeout(60)
+@Tag("slow")
 class HostilePortTest {
     private final Recorder node = new Recorder(22);
 

@@ -20,9 +20,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class AdvancedTimeTest {
     private static final Codec.Pair<Long, String> CODEC = new Codec.Pair<>(KeyCodec.LONG, Codec.UTF8);
 

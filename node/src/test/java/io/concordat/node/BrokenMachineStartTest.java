@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A machine or service that cannot be set up is named, and the corrected program starts. */
+@Tag("slow")
 class BrokenMachineStartTest {
     private record Broken(String in) implements StateMachine, ServiceProvider {
         @Override

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program follows what its member executes. */
+@Tag("slow")
 class ChangesTest {
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     private volatile long last;

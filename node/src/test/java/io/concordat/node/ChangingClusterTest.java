@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every kind of change, in nodes with ports and disks, while a client writes. */
+@Tag("slow")
 class ChangingClusterTest {
     @ParameterizedTest
     @CsvSource("raft, 3, pbft")

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The code of users blocks, throws, cancels, interrupts and closes. Other calls are not harmed. */
 @Timeout(90)
+@Tag("slow")
 class ClientCallbacksTest {
     private static final Duration LONG = ofSeconds(30);
     /** No lock of a test becomes free by its lease. */

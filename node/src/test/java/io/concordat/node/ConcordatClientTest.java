@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Status, administration, receipts, limits and closing, over real connections. */
 @Timeout(120)
 @SuppressWarnings("deprecation") // programs of 0.3 use admin()
+@Tag("slow")
 class ConcordatClientTest {
     private static final Duration LONG = ofSeconds(30);
     private static final LockOptions LASTING =

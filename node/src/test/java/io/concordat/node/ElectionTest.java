@@ -12,9 +12,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Several processes want the same work; one does it. */
+@Tag("slow")
 class ElectionTest {
     private final TestCluster cluster = TestCluster.raft(3).services("lock").start();
     private final TreeMap<Integer, LockClient> clients = new TreeMap<>();

@@ -14,10 +14,12 @@ import io.concordat.error.StartRefused;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** State machines learn the revision of the epoch that executes a command. */
+@Tag("slow")
 class EngineRevisionTest {
     private static final class Teller implements StateMachine {
         @Override

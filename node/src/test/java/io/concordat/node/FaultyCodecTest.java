@@ -14,9 +14,11 @@ import io.concordat.bytes.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("NullAway") // Null is the subject.
+@Tag("slow")
 class FaultyCodecTest {
     /** Text, except for the words that name a mistake. */
     private static class Faulty implements Codec<String> {

@@ -35,10 +35,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients count on what the cluster has granted, while an administrator changes its limits. */
+@Tag("slow")
 class GrantsTest {
     private static final String LIFE = "limits.session-life-seconds";
     private static final Duration PATIENCE = TicketCluster.PATIENCE;

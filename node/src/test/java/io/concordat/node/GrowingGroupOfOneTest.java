@@ -17,11 +17,13 @@ import io.concordat.net.Ed25519Key;
 import io.concordat.remote.ConcordatAdmin;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class GrowingGroupOfOneTest {
     @TempDir
     Path directory;

@@ -24,9 +24,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A listener gets each change, or a signal that it has missed one. */
+@Tag("slow")
 class ListenerSignalsTest {
     private static final Codec.Pair<String, String> TEXT = new Codec.Pair<>(Codec.UTF8, Codec.UTF8);
 

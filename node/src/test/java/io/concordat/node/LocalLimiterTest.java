@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Decisions in the process, with tokens reserved from an embedded node. */
+@Tag("slow")
 class LocalLimiterTest {
     private final Node node = started();
     private final LimiterClient client = LimiterClient.mounted(ServiceLink.of(node.group("main")));

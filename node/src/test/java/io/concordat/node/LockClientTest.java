@@ -29,9 +29,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Locks from a program's side, on an embedded node. */
+@Tag("slow")
 class LockClientTest {
     private final Node node = started();
     private final LockClient locks = LockClient.of(node.group("main"), LockOptions.DEFAULTS);

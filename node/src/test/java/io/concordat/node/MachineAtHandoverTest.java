@@ -13,9 +13,11 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A handover opens every machine anew. There is no way back after it, so mistakes must show before. */
+@Tag("slow")
 class MachineAtHandoverTest {
     private static final Bytes COUNT = Bytes.utf8("count");
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A second version of a machine goes out member by member, while its timers run. */
+@Tag("slow")
 class MachineUpgradeTest {
     private static final Supplier<StateMachine> FIRST = MachineUpgradeTest::first;
     private static final Supplier<StateMachine> SECOND = MachineUpgradeTest::second;

@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program hosts members of a replicated cluster, and a state machine of its own, through the public API. */
+@Tag("slow")
 class MemberTest {
     @TempDir
     Path home;

@@ -19,11 +19,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node's data directory from {@code init} on, and what a start makes of one that was changed. */
+@Tag("slow")
 class NodeDataTest {
     @TempDir
     private Path temporary;

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The meters in a program's registry follow the node. */
+@Tag("slow")
 class NodeMetricsTest {
     /** Reports one figure, named after the last command. */
     private static final class LastCommand implements StateMachine {

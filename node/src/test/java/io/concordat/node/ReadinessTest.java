@@ -10,10 +10,12 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member is ready only while it is able to serve. */
+@Tag("slow")
 class ReadinessTest {
     /** Executes one command for each permit. */
     private record Gated(Semaphore permits) implements StateMachine {

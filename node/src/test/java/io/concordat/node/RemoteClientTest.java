@@ -24,10 +24,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program without a member uses a cluster through its two files. */
+@Tag("slow")
 class RemoteClientTest {
     @TempDir
     Path home;

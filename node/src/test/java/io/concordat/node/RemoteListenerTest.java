@@ -27,10 +27,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code FeedTallyTest} has the rules for liars and gaps, and the simulator runs listeners under faults. */
+@Tag("slow")
 class RemoteListenerTest {
     private static final Codec.Pair<Long, String> CODEC = new Codec.Pair<>(KeyCodec.LONG, Codec.UTF8);
 

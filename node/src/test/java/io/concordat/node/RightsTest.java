@@ -18,11 +18,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restricted keys at a cluster with ports. {@code ServiceRightsTest} has the rules of each service. */
+@Tag("slow")
 class RightsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String REFUSED = "WRONG_IDENTITY";

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node leaves nothing behind. A new start shows that its ports and its directory are free. */
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class StartAndCloseTest {
     private final Set<Thread> before = Thread.getAllStackTraces().keySet();
     private final int port = PortAllocator.freeRun(10);

@@ -7,9 +7,11 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientException;
 import io.concordat.services.counter.CounterClient;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A user's test changes its cluster. */
+@Tag("slow")
 class TestClusterChangesTest {
     @Test
     void aClusterOfOneGrowsSwitchesItsProtocolAndLosesItsFounder() {

@@ -13,9 +13,11 @@ import io.concordat.api.TypedGroup;
 import io.concordat.api.TypedStateMachine;
 import java.time.Duration;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a unit test learns about the mistakes of its state machine. */
+@Tag("slow")
 class TestClusterMistakesTest {
     private static final Codec.Pair<String, String> CODEC = new Codec.Pair<>(Codec.UTF8, Codec.UTF8);
 

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.services.counter.CounterClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a user's unit test does with a whole cluster. */
+@Tag("slow")
 class TestClusterTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Machines and listeners that use threads, wait for ever, or answer by chance. */
+@Tag("slow")
 class UnrulyCodeTest {
     private static final Bytes GO = Bytes.utf8("go");
 

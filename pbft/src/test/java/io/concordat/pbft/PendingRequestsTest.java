@@ -18,9 +18,11 @@ import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Event;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What clients send to backups reaches the primary through them. Node 1 is the honest primary. */
+@Tag("slow")
 class PendingRequestsTest {
     private final TestGroup group = new TestGroup(4);
 

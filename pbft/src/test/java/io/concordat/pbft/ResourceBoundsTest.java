@@ -14,11 +14,13 @@ import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica stays within its heap and keeps the reserve of its disk. */
+@Tag("slow")
 class ResourceBoundsTest {
     private static final int LARGE = 250_000;
 

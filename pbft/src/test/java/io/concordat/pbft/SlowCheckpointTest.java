@@ -6,9 +6,11 @@ import io.concordat.protocol.Event;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The window is used up, because all replicas still hash the state of a checkpoint. */
+@Tag("slow")
 class SlowCheckpointTest {
     private final TestGroup group = new TestGroup(4);
 

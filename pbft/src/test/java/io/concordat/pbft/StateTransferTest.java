@@ -17,9 +17,11 @@ import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.Protocol.Role;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checkpoints, compaction and what becomes of a transfer: P44, P45, P48, P49, P52, P53. */
+@Tag("slow")
 class StateTransferTest {
     @Test
     void P48_nothingIsDeletedBeforeAQuorumHasSignedTheState() {

@@ -10,9 +10,11 @@ import io.concordat.protocol.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Four sites with round trips of 300 ms and 2 MiB/s in each direction between two of them. */
+@Tag("slow")
 class WideAreaTest {
     private static final long LATENCY_NANOS = 150_000_000;
     private static final long BYTES_PER_SECOND = 2 << 20;

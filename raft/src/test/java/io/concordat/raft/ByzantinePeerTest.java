@@ -27,9 +27,11 @@ import io.concordat.raft.RaftMessage.VoteReply;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Byzantine members can break Raft's safety, but no well-formed message stops a replica. */
+@Tag("slow")
 class ByzantinePeerTest {
     private static final int RUNS = 400;
     private static final int MESSAGES = 150;

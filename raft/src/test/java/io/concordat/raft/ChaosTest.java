@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * slow disks and failed reads. Every step checks promises, elections, execution and reads; at the end the group must
  * recover.
  */
+@Tag("slow")
 class ChaosTest {
     private static final int STEPS = 4_000;
 

@@ -9,11 +9,13 @@ import io.concordat.protocol.ProtocolStart.Recovery;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups over links that stay slow: a late answer counts, and waiting for it costs no bandwidth. */
+@Tag("slow")
 class WideAreaTest {
     private static final int MIB = 1 << 20;
 

@@ -34,6 +34,7 @@ import org.bouncycastle.openpgp.operator.bc.BcPGPContentSignerBuilder;
 import org.bouncycastle.openpgp.operator.bc.BcPGPDigestCalculatorProvider;
 import org.bouncycastle.openpgp.operator.bc.BcPGPKeyPair;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Bundles the project's real POMs with a throwaway key. Javadoc takes minutes, so small jars take the place of the
  * built ones; {@code acceptance/run central-bundle} uses those.
  */
+@Tag("slow")
 class BundleTest {
     private static final Path ROOT = Path.of("..");
     private static final String PASSPHRASE = "throwaway";

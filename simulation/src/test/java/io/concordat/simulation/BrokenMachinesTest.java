@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * (BrokenOnesTest of jepsen; the locks are in BrokenLocksTest). Within a few seeds the right invariant detects each of
  * them.
  */
+@Tag("slow")
 class BrokenMachinesTest {
     private static final int SEEDS = 20;
 

@@ -12,11 +12,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients slow down for a member that lags, and only until it has caught up. */
+@Tag("slow")
 class CatchUpTest {
     private static final Bytes COMMAND = Bytes.wrap(new byte[4_000]);
     private static final long BYTES_PER_SECOND = 100_000;

@@ -20,9 +20,11 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The simulator detects planted defects. */
+@Tag("slow")
 class DetectionTest {
     @Test
     void writesThatAreNotSyncedAreSeenByTheAuditor() {

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** More groups than a node has turns. */
+@Tag("slow")
 class ElectionTurnsTest {
     private static final int SOME = 110;
     /** So many that one is left that has a turn on no member. */

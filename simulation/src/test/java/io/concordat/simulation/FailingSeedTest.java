@@ -9,11 +9,13 @@ import io.concordat.simulation.SimulationResult.InjectedFault;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failed run shrinks to what it needs, and is replayed by the numbers of its faults. */
+@Tag("slow")
 class FailingSeedTest {
     private final Simulation simulation = Simulation.of(new RaftFactory()).time(Duration.ofSeconds(4));
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.internal.world.FaultCounts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class FaultTallyTest {
     private final FaultCounts counts = new FaultCounts();
     private final FaultTally tally = new FaultTally(counts);

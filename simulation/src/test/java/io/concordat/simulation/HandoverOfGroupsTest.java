@@ -11,10 +11,12 @@ import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.plan.HandoverStep;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Group 0 decides a change, and all groups finish it without the administrator. */
+@Tag("slow")
 class HandoverOfGroupsTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})

@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A handover survives the loss of power at any point, and no node takes its disk for damaged afterwards. */
+@Tag("slow")
 class HandoverUnderPowerCutsTest {
     private final List<String> starts = new ArrayList<>();
 

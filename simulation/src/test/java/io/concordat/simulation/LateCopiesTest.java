@@ -8,9 +8,11 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A PBFT client sends its request to all members after 200 ms. A distant client's copies come after the execution. */
+@Tag("slow")
 class LateCopiesTest {
     private final CrowdedCluster cluster = new CrowdedCluster("pbft", 1, Map.of());
 

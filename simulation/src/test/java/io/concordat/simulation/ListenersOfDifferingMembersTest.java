@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One member has wrong changes. The invariants check the listeners of a client and of all members. */
+@Tag("slow")
 class ListenersOfDifferingMembersTest {
     private static ScriptedChanges start(String protocol, Map<String, String> settings) {
         return ScriptedChanges.withGroups(

@@ -9,12 +9,14 @@ import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.plan.HandoverStep;
 import io.concordat.simulation.internal.world.Configurations;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that were away, are new, or have lost their disk reach the newest epoch. */
+@Tag("slow")
 class MissedEpochsTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})

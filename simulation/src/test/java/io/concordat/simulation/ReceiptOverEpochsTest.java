@@ -13,9 +13,11 @@ import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.monitor.PaddedCommands;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Voters prove only batches of their own epoch, so a client repeats a command whose epoch has ended. */
+@Tag("slow")
 class ReceiptOverEpochsTest {
     private static final long WAY_BACK_MILLIS = 700;
 

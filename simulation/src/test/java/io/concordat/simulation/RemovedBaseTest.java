@@ -9,11 +9,13 @@ import io.concordat.simulation.internal.cluster.SimulatedNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The base of an epoch goes when newer snapshots exist, and members enter the epoch with one of those. */
+@Tag("slow")
 class RemovedBaseTest {
     private static ScriptedChanges cluster(String protocol, boolean newestRevision) {
         Map<String, String> often = Map.of("snapshot.every-commands", "5", "pbft.checkpoint-interval", "8");

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.change.Configuration;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The shortest timeout of each protocol, in a cluster whose members are 240 ms of round trip apart. */
+@Tag("slow")
 class ShortTimeoutTest {
     @ParameterizedTest
     @CsvSource({"raft, raft.election-timeout, 50ms", "pbft, pbft.request-timeout, 100ms"})

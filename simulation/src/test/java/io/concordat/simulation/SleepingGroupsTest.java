@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.transport.Frame;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An idle group beside the first one sends nothing of its own, and still reacts to faults in time. */
+@Tag("slow")
 class SleepingGroupsTest {
     /** A cluster whose group 1 has no requests. */
     private static final class Idle {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member fetches a durable store at 1 MiB/s, while the others take a snapshot about every two seconds. */
+@Tag("slow")
 class StoreTransferUnderLoadTest {
     private static final long MIB = 1 << 20;
 

@@ -10,11 +10,13 @@ import io.concordat.client.ClientSession;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writers of large commands want more than the links of a PBFT group carry. */
+@Tag("slow")
 class ThinLinksTest {
     private static final int SECONDS = 10;
     private static final long BYTES_PER_SECOND = 2 << 20;

@@ -21,11 +21,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cluster time, leases and locks continue from epoch to epoch. */
+@Tag("slow")
 class TimeOverEpochsTest {
     /** The invariants compare cluster time with real time between any two batches, and ask all lock holders. */
     @Test

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator changes limits and the version of the state machine on all nodes, while clients and machines fail. */
+@Tag("slow")
 class UpgradeTest {
     @Tag("nightly")
     @ParameterizedTest

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -38,6 +39,7 @@ import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 
 @Timeout(90)
+@Tag("slow")
 class ApplicationStartTest {
     private static final String IN_MEMORY = "--concordat.member.mode=in-memory";
 

@@ -43,6 +43,7 @@ import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -63,6 +64,7 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
 /** The adapters keep the contracts of ShedLock and of {@link Lock}. The tests share a node and use different names. */
 @Timeout(90)
 @SuppressWarnings("LockNotBeforeTry") // Unlocking is what the tests check.
+@Tag("slow")
 class LockAdaptersTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -26,6 +27,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** The tutorial shows all of its project, and its commands print what it says. */
 @Timeout(180)
+@Tag("slow")
 class TutorialTest {
     private static final Path PAGE = Path.of("../docs/tutorial.md");
     private static final Path PROJECT = Path.of("../examples/job-queue");

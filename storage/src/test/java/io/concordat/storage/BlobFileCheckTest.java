@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Large batches stand in files beside RocksDB's tables, of which it checks only what it is asked for. */
+@Tag("slow")
 class BlobFileCheckTest {
     @TempDir
     private Path temporary;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands for operators cover all groups unless one is named. */
+@Tag("slow")
 class AllGroupsTest {
     private final Path home;
     private final List<Node> nodes = new ArrayList<>();

@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands follow changes that were made elsewhere, and refuse wrong ones with their reason. */
+@Tag("slow")
 class ChangedClusterTest {
     @TempDir
     Path home;

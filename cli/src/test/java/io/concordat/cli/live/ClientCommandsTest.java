@@ -12,10 +12,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every client command against a cluster that serves: results on stdout, the contract's keys, the right status. */
+@Tag("slow")
 class ClientCommandsTest {
     @TempDir
     static Path home;

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Client and administrator keys change while the cluster serves: docs/operate/older-releases.md has the procedure.
  */
+@Tag("slow")
 class ClientKeysTest {
     @TempDir
     private Path home;

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The node's answers fall silent after so many bytes, for each of many offsets: whatever the status says of the command
  * is true. Three: not executed. Four: unknown. Zero: executed, once.
  */
+@Tag("slow")
 class CutConnectionTest {
     private static final int STEP_BYTES = 60;
 

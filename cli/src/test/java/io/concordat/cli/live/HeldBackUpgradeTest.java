@@ -19,10 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a deploy script sees while only some voters have a new version. */
+@Tag("slow")
 class HeldBackUpgradeTest {
     private static final String HELD_BACK = "version 2 of 'ledger' is not active: the nodes [2] do not have it";
 

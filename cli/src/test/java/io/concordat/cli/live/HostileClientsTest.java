@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * clients that behave are served all the time, and afterwards no connection is left.
  */
 @Timeout(120)
+@Tag("slow")
 class HostileClientsTest {
     private static final int OPERATIONS = 150;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -9,10 +9,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Leadership moves when an administrator says so, and when a leader is stopped. */
+@Tag("slow")
 class LeaderTransferTest {
     @TempDir
     static Path home;

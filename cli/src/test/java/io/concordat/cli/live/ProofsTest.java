@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
@@ -33,6 +34,7 @@ import org.rocksdb.RocksDB;
  * Receipts and evidence: got from nodes, checked with public keys alone, worthless as soon as anything in them is
  * changed.
  */
+@Tag("slow")
 class ProofsTest {
     @TempDir
     static Path home;

@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator changes a setting that decides what commands do: only so that all replicas stay equal. */
+@Tag("slow")
 class SettingsChangeTest {
     private static final String LONG_NAME = "a-name-of-more-than-sixteen-bytes";
 

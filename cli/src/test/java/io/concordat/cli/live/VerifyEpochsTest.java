@@ -30,11 +30,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
 
 /** The directories of a cluster that went from PBFT to Raft and back, and got a group and a learner. */
+@Tag("slow")
 class VerifyEpochsTest {
     private static final int EPOCH = 4;
 

@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** What members have signed proves that a node's directory is right. Checksums do not: an attacker can write them. */
+@Tag("slow")
 class VerifyProofsTest {
     @TempDir
     static Path home;

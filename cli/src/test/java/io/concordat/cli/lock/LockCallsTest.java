@@ -8,9 +8,11 @@ import io.concordat.files.ClusterFile;
 import io.concordat.remote.ClusterConnection;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class LockCallsTest {
     @TempDir
     Path home;

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.concordat.cli.proof.ProofFile.NotProof;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Text from an untrusted source: an object, or a refusal. */
+@Tag("slow")
 class ProofFileTest {
     private static final String WHOLE =
             " {\"a\":\"x\\\"\\\\\\u00e9\\n\" , \"b\":-12,\"c\":[1,{\"d\":true},[]],\n\"e\":{},\"f\":false}\n";

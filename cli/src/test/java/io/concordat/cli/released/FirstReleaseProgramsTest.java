@@ -61,12 +61,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs in the style of the first release's pages. This file also compiles against 0.1: keep its names. */
 @SuppressWarnings("deprecation")
+@Tag("slow")
 class FirstReleaseProgramsTest {
     @RegisterExtension
     static final ClusterUnderTest CLUSTER =

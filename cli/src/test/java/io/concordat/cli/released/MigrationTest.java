@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps from data format 1, and failures during and after them. */
+@Tag("slow")
 class MigrationTest {
     /** A directory in place of a temporary file stops the start at that step. A crash leaves a torn file there. */
     @ParameterizedTest

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Directories that a release has written take part in changes. */
+@Tag("slow")
 class StoredDataChangesTest {
     @TempDir
     Path directory;

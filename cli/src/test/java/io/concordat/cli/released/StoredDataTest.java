@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Directories that releases have written open with every value. The README beside the samples lists their content. */
+@Tag("slow")
 class StoredDataTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.2/raft-killed", "0.2/pbft-killed", "0.1/pbft-killed"})

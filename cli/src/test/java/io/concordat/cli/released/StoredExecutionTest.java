@@ -27,12 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random logs of sessions and services, with the state hash that a release computed after each batch. */
+@Tag("slow")
 class StoredExecutionTest {
     private static final GroupContext CONTEXT = new GroupContext(Bytes.wrap(new byte[16]), 0, 0);
     private static final Limits LIMITS = ConfigKeys.limits(Settings.of(new TreeMap<>(Map.of("limits.sessions", "16"))));

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What release 0.3 has stored opens with every value, and goes on to the newest engine revision. */
+@Tag("slow")
 class StoredRevisionThreeTest {
     private static final String NUMBERS =
             IntStream.range(0, Sample.VALUES).mapToObj(i -> i + ";").collect(joining());

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The counter workload finds acknowledged adds that are lost when the leader is killed. */
+@Tag("slow")
 class LostAddsTest {
     private static final int LOST = 5;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -13,9 +13,11 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a link does to the bytes of two sockets. */
+@Tag("slow")
 class NetworkTest {
     private static final int SOON_MILLIS = 300;
     private static final int TIMEOUT_MILLIS = 20_000;

@@ -6,12 +6,14 @@ import io.concordat.jepsen.nemesis.NemesisContext.DamagedNodes;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * If two of three nodes lose their state, it is lost: the second disk may not be damaged before the first has
  * recovered.
  */
+@Tag("slow")
 class DamagedNodesTest {
     private final DamagedNodes damaged = new DamagedNodes();
 

@@ -19,10 +19,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When faults begin and end, with faults that do nothing to a cluster that does not run. */
+@Tag("slow")
 class FaultSchedulerTest {
     private static final Duration TIME = Duration.ofSeconds(1);
 

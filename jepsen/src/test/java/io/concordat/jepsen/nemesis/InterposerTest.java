@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a program that preloads the library gets from the operating system. */
+@Tag("slow")
 class InterposerTest {
     private static final Duration OFF = Duration.ofMinutes(40);
 

@@ -11,9 +11,11 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which connections a node in a namespace of its own can make. */
+@Tag("slow")
 class NamespacesTest {
     @Test
     void packetsOnACutLinkAreDroppedUntilItIsRestored() throws IOException {

@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which faults there are, and that all that should work on this machine do. */
+@Tag("slow")
 class NemesesTest {
     @Test
     void onlyExpectedOnesAreMissingHere() throws IOException {

@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which operations count as affected by a fault. */
+@Tag("slow")
 class FaultImpactTest {
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
     private final List<HistoryEvent> history = new ArrayList<>();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A user's machine is tested in five lines, as docs/understand/jepsen.md shows; then it is broken on purpose. */
+@Tag("slow")
 class OwnMachineTest {
     @RegisterExtension
     static final ClusterUnderTest CLUSTER =

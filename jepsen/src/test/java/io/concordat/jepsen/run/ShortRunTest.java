@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Real processes under real faults, in every build: 15 s of Raft, whose leader is killed and cut off.
  * All workloads on both protocols, side by side, are nightly.
  */
+@Tag("slow")
 class ShortRunTest {
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("concordat.jepsen.short.seconds", 15));
 

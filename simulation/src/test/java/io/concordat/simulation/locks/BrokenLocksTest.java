@@ -19,11 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Locks with one defect each: the invariants detect them, as in real clusters. */
+@Tag("slow")
 class BrokenLocksTest {
     private static final int SEEDS = 10;
     private static final long SECONDS = 1_000_000_000L;

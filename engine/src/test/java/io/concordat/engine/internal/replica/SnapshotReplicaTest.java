@@ -28,9 +28,11 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots from the freezing of a state to the start from one, through the replica that does it in production. */
+@Tag("slow")
 class SnapshotReplicaTest {
     private static final Bytes KEY = Bytes.utf8("key");
     private static final Settings OFTEN = Settings.of(Map.of("snapshot.every-bytes", "500"));

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A snapshot of a tree writes its differences from the one before. */
+@Tag("slow")
 class PatchedSnapshotsTest {
     private final InMemoryFolder folder = new InMemoryFolder();
     private final Random random = new Random(1);

@@ -30,9 +30,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member fetches a snapshot from the others and accepts only the right content. */
+@Tag("slow")
 class SnapshotFetchTest {
     private static final long SECOND = 1_000_000_000L;
 

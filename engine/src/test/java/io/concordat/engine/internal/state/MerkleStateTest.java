@@ -17,8 +17,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class MerkleStateTest {
     private static Bytes random(Random random, int most) {
         byte[] bytes = new byte[random.nextInt(most + 1)];

@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ranges, and the maps and timers that are built on them. */
+@Tag("slow")
 class RangesTest {
     private static final byte[] LETTERS = {0, 1, 100, (byte) 200, (byte) 254, (byte) 255};
 

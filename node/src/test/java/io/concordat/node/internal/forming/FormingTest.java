@@ -36,10 +36,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs form a cluster from a list of peers and a secret, on real ports. */
+@Tag("slow")
 class FormingTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -25,12 +25,14 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the node gives to the status page and to the alert rules. A browser runs in acceptance/run status-page. */
 @Timeout(60)
+@Tag("slow")
 class StatusPageTest {
     private static final long SECOND = 1_000_000_000L;
     private static final DiskSpace ROOMY = new DiskSpace(900, 1_000, 100);

@@ -6,8 +6,10 @@ import io.concordat.api.GroupStatus;
 import io.concordat.api.Node;
 import io.concordat.node.Tally;
 import io.concordat.node.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ResignationTest {
     @Test
     void aLeaderThatClientsCannotReachHandsOverAlsoWhenItIsElectedLater() throws Exception {

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The general adversary finds fields by itself, and what it sends is signed as a correct sender would sign it. */
+@Tag("slow")
 class AnyFieldTest {
     private static final Configuration CONFIGURATION = Configuration.first(
                     new Roster("raft", List.of(new ClusterMember(1, Signatures.HASHES.keyOf(1), true, "", 0, 0, ""))),

@@ -7,10 +7,12 @@ import io.concordat.simulation.Signatures;
 import io.concordat.simulation.internal.invariants.Checks;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class LineageTest {
     private static final int SEEDS = Integer.getInteger("concordat.lineages", 4);
 

@@ -8,9 +8,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members with two copies. */
+@Tag("slow")
 class TwinsTest {
     @Test
     void oneTwinAmongFourBreaksNothing() {
