@@ -8,6 +8,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
+import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -69,9 +70,9 @@ final class Classes {
     }
 
     /** Jackson must make this call: users open their packages to its module, not to this one. */
-    private static boolean open(Field field) {
+    static boolean open(Member member) {
         try {
-            ClassUtil.checkAndFixAccess(field, true);
+            ClassUtil.checkAndFixAccess(member, true);
             return true;
         } catch (IllegalArgumentException notOpen) {
             return false;

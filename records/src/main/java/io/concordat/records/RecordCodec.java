@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import io.concordat.api.Codec;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.records.internal.quick.QuickCodec;
 import io.concordat.runtime.internal.OldRevisionCall;
 import java.io.IOException;
 import java.util.Map;
@@ -41,6 +42,7 @@ public final class RecordCodec<T> implements Codec<T> {
 
     private final Class<T> type;
     private final ValueReader<T> reader;
+    private final QuickCodec quick;
     private final Map<Form, ObjectWriter> writers = new ConcurrentHashMap<>();
     private final MachineVersion version;
     private final Map<String, RecordCodec<T>> byVersion = new ConcurrentHashMap<>();
@@ -53,6 +55,7 @@ public final class RecordCodec<T> implements Codec<T> {
         }
         this.version = version;
         this.type = type;
+        this.quick = new QuickCodec(new Shapes(version).of(type));
         this.reader = new ValueReader<>(type, version, mapper);
         writers.put(Form.PLAIN, mapper.writerFor(type));
     }
@@ -85,8 +88,8 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /**
-     * Reads the bytes back before it returns them: constructors, annotations and components of type {@code Object} can
-     * change a value in ways that its type does not show.
+     * Reads the bytes back before it returns them, unless the type is a scalar: constructors, annotations and
+     * components of type {@code Object} can change a value in ways that its type does not show.
      *
      * @throws IllegalArgumentException if the value is null, exceeds a limit or would come back changed
      */
@@ -95,6 +98,11 @@ public final class RecordCodec<T> implements Codec<T> {
         if (value == null) {
             throw new IllegalArgumentException("null cannot be encoded as a " + type.getSimpleName());
         }
+        Bytes bytes = quick.encode(value);
+        return bytes != null ? bytes : encodeWithJackson(value);
+    }
+
+    Bytes encodeWithJackson(T value) {
         OldRevisionCall old = OldRevisionCall.current();
         try {
             return DeepStack.ifNeeded(() -> write(value, old));
@@ -128,7 +136,13 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     @Override
+    @SuppressWarnings("unchecked") // Class.cast would refuse the box of a primitive type.
     public T decode(Bytes bytes) throws MalformedException {
+        Object value = quick.decode(bytes);
+        return value != null ? (T) value : decodeWithJackson(bytes);
+    }
+
+    T decodeWithJackson(Bytes bytes) throws MalformedException {
         OldRevisionCall old = OldRevisionCall.current();
         @Nullable T value;
         try {

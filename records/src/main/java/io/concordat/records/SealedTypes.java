@@ -39,7 +39,7 @@ class SealedTypes extends JacksonAnnotationIntrospector {
     }
 
     /** Also of a record itself, so that it is written alike as itself and as its interface. */
-    private boolean named(Class<?> type) {
+    boolean named(Class<?> type) {
         if (Classes.inJdk(type)) {
             return NAMED_IN_JDK.contains(type);
         }

@@ -13,8 +13,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads values of one type. Jackson gets only bytes that all its supported versions read alike, because the host program
- * chooses the version. In the log of an old engine revision it gets the others too, as it did then.
+ * Reads values of one type. Jackson gets only bytes that all its supported versions read alike, because the host
+ * program chooses the version. In the log of an old engine revision it gets the others too, as it did then.
  */
 final class ValueReader<T> {
     private final Class<T> type;

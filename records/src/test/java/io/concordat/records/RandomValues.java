@@ -99,6 +99,10 @@ final class RandomValues {
         return (Value) new RandomValues(seed, layout).draw(Value.class, 0);
     }
 
+    static <T> T of(Class<T> type, long seed) {
+        return type.cast(new RandomValues(seed, 0).draw(type, 0));
+    }
+
     /** The bytes of a value, and the order in which its decoded copy iterates. */
     static String describe(long seed, long layout) throws MalformedException {
         RecordCodec<Value> codec = RecordCodec.of(Value.class);
@@ -125,7 +129,7 @@ final class RandomValues {
         if (plain.isEnum()) {
             return pick(List.of(plain.getEnumConstants()));
         }
-        if (plain == Value.class) {
+        if (plain.isInterface() && plain.isSealed()) {
             return draw(pick(List.of(plain.getPermittedSubclasses())), depth);
         }
         if (!plain.isRecord()) {

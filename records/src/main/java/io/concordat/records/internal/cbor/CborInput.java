@@ -61,6 +61,14 @@ public final class CborInput {
         return found;
     }
 
+    /** Passes over these bytes if they come next. */
+    public boolean skip(Bytes expected) {
+        boolean found = expected.length() <= bytes.length() - at
+                && bytes.slice(at, expected.length()).equals(expected);
+        at += found ? expected.length() : 0;
+        return found;
+    }
+
     /** The first byte of the last head. */
     public int head() {
         return head;

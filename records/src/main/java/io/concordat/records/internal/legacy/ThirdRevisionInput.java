@@ -6,6 +6,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.records.internal.cbor.CborInput;
+import io.concordat.records.internal.cbor.CborOutput;
 import io.concordat.records.internal.cbor.RegularCbor;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -15,13 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets any Jackson read what 2.22, the version of releases 0.2 and 0.3, has made of irregular bytes: it accepted much
- * invalid UTF-8, and took the first bit of a big number for a sign. Such text can have half of a surrogate pair, which no
- * valid bytes express. So the parser gets a placeholder, and its caller the text.
+ * invalid UTF-8, and took the first bit of a big number for a sign. Such text can have half of a surrogate pair, which
+ * no valid bytes express. So the parser gets a placeholder, and its caller the text.
  */
 public final class ThirdRevisionInput {
     public static final int REVISION = 3;
-
-    private static final int FOUR_BYTE_LENGTH = 26;
 
     private final Map<String, String> texts = new HashMap<>();
     private final ByteWriter out;
@@ -44,10 +43,11 @@ public final class ThirdRevisionInput {
             if (text != null) {
                 String placeholder = prefix + texts.size();
                 texts.put(placeholder, text);
-                string(CborInput.TEXT, Bytes.utf8(placeholder));
+                CborOutput.string(out, CborInput.TEXT, Bytes.utf8(placeholder));
             } else if (positiveBig && major == CborInput.BYTES && !content.isEmpty() && content.get(0) < 0) {
                 out.u8(CborInput.TAG << 5 | CborInput.NEGATIVE_BIG_TAG);
-                string(
+                CborOutput.string(
+                        out,
                         major,
                         Bytes.wrap(new BigInteger(content.toArray()).negate().toByteArray()));
             } else {
@@ -65,10 +65,6 @@ public final class ThirdRevisionInput {
 
     private static boolean isPositiveBig(CborInput in) {
         return in.major() == CborInput.TAG && in.argument() == CborInput.POSITIVE_BIG_TAG && !in.atEnd();
-    }
-
-    private void string(int major, Bytes content) {
-        out.u8(major << 5 | FOUR_BYTE_LENGTH).sized(content);
     }
 
     public JsonParser open(JsonFactory factory) throws IOException {

@@ -1,0 +1,40 @@
+package io.concordat.records.internal.quick;
+
+import io.concordat.bytes.ByteWriter;
+import io.concordat.records.internal.cbor.CborInput;
+import io.concordat.records.internal.cbor.CborOutput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A list without nulls, as an array with a length. */
+public record ListShape(Shape elements) implements Shape {
+    @Override
+    public boolean write(Object value, ByteWriter out, int depth) throws ReflectiveOperationException {
+        List<?> list = (List<?>) value;
+        CborOutput.head(out, CborInput.ARRAY, list.size());
+        for (Object element : list) {
+            if (element == null || !elements.write(element, out, depth + 1)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public @Nullable Object read(CborInput in, int depth) throws IOException, ReflectiveOperationException {
+        if (in.next() != CborInput.ARRAY || in.indefinite()) {
+            return null;
+        }
+        List<Object> list = new ArrayList<>();
+        for (int left = in.length(); left > 0; left--) {
+            Object element = elements.read(in, depth + 1);
+            if (element == null) {
+                return null;
+            }
+            list.add(element);
+        }
+        return list;
+    }
+}
