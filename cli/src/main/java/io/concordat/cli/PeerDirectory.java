@@ -5,15 +5,15 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.FileErrors;
-import io.concordat.net.SecretFile;
 import io.concordat.remote.internal.forming.FormSettings;
 import io.concordat.remote.internal.forming.PeerLookup;
+import io.concordat.runtime.internal.PartialFile;
+import io.concordat.runtime.internal.PartialFile.Access;
+import io.concordat.runtime.internal.PartialFile.Content;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,12 +76,9 @@ public final class PeerDirectory {
         if (Files.exists(file) && Files.readString(file).equals(content)) {
             return;
         }
-        Path partial = file.resolveSibling(UUID.randomUUID() + ".part");
-        try {
-            SecretFile.create(partial, content);
-            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            Files.deleteIfExists(partial);
+        try (PartialFile next = PartialFile.ofShared(file)) {
+            next.write(Content.of(content), Access.SECRET);
+            next.publish();
         }
     }
 }

@@ -7,19 +7,17 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.internal.PartialFile;
+import io.concordat.runtime.internal.PartialFile.Access;
+import io.concordat.runtime.internal.PartialFile.Content;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Base64;
 import java.util.List;
-import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -119,20 +117,11 @@ public final class EpochsFile {
             return;
         }
         // Several processes may share the directory of a client.
-        Path partial = directory.resolve(NAME + "." + UUID.randomUUID() + ".part");
-        try {
-            try (FileChannel out = FileChannel.open(partial, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-                ByteBuffer content = StandardCharsets.US_ASCII.encode(text(history));
-                while (content.hasRemaining()) {
-                    out.write(content);
-                }
-                out.force(true);
-            }
+        try (PartialFile next = PartialFile.ofShared(file)) {
+            next.write(Content.of(text(history)), Access.USUAL);
             if (!isNewer(file, history)) {
-                Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                next.publish();
             }
-        } finally {
-            Files.deleteIfExists(partial);
         }
     }
 

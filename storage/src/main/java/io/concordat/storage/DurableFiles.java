@@ -2,6 +2,9 @@ package io.concordat.storage;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.runtime.internal.PartialFile;
+import io.concordat.runtime.internal.PartialFile.Access;
+import io.concordat.runtime.internal.PartialFile.Content;
 import io.concordat.storage.internal.legacy.FormatOneText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,14 +42,19 @@ public final class DurableFiles {
 
     /** As {@link #write}, without a checksum. */
     public static void replace(Path file, String text) throws IOException {
-        byte[] content = text.getBytes(StandardCharsets.UTF_8);
-        Path partial = file.resolveSibling(file.getFileName() + ".part");
-        try (FileChannel channel = FileChannel.open(
-                partial, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            writeFully(channel, ByteBuffer.wrap(content), 0);
-            channel.force(true);
+        replace(file, Content.of(text), Access.USUAL);
+    }
+
+    /** As {@link #replace(Path, String)}, for a file that only its owner may read. */
+    public static void replaceSecret(Path file, String text) throws IOException {
+        replace(file, Content.of(text), Access.SECRET);
+    }
+
+    private static void replace(Path file, Content content, Access access) throws IOException {
+        try (PartialFile next = PartialFile.of(file)) {
+            next.write(content, access);
+            next.publish();
         }
-        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         sync(parentOf(file));
     }
 
@@ -55,7 +63,7 @@ public final class DurableFiles {
         try {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         } catch (AtomicMoveNotSupportedException e) {
-            Path partial = to.resolveSibling(to.getFileName() + ".part");
+            Path partial = to.resolveSibling(to.getFileName() + PartialFile.ENDING);
             Files.copy(from, partial, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
             sync(partial);
             Files.move(partial, to, StandardCopyOption.ATOMIC_MOVE);

@@ -2,19 +2,18 @@ package io.concordat.storage;
 
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.internal.PartialFile;
+import io.concordat.runtime.internal.PartialFile.Access;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.net.URLConnection;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
@@ -91,22 +90,17 @@ public final class NativeLibrary {
                         Locale.ROOT, "rocksdb-%08x-%d%s", expected.crc, expected.size, copy == 0 ? "" : "-" + copy));
         Path library = directory.resolve(Environment.getJniLibraryFileName(LOOKED_FOR));
         if (!Files.exists(library) || !Contents.of(library.toUri().toURL()).equals(expected)) {
-            unpack(resource, ownDirectory(directory), library);
+            ownDirectory(directory);
+            unpack(resource, library);
         }
         return directory;
     }
 
-    private static void unpack(URL resource, Path directory, Path library) throws IOException {
-        Path partial = Files.createTempFile(directory, "unpacking", ".part");
-        try (InputStream in = resource.openStream()) {
-            Files.copy(in, partial, StandardCopyOption.REPLACE_EXISTING);
-            try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
-            // Atomic, so that a second process starting now finds either nothing or all of it.
-            Files.move(partial, library, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            Files.deleteIfExists(partial);
+    private static void unpack(URL resource, Path library) throws IOException {
+        try (InputStream in = resource.openStream();
+                PartialFile next = PartialFile.ofShared(library)) {
+            next.write(in::transferTo, Access.USUAL);
+            next.publish();
         }
     }
 

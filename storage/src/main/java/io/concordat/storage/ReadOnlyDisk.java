@@ -55,7 +55,7 @@ final class ReadOnlyDisk implements Disk {
     public SlotFile slots(int group) throws IOException {
         Path file = directory.resolve("slots").resolve(Integer.toUnsignedString(group));
         if (FormatOneSlots.isOld(file)) {
-            file = FormatOneSlots.convert(file, logs.resolve("slots-" + file.getFileName()));
+            file = Files.write(logs.resolve("slots-" + file.getFileName()), FormatOneSlots.converted(file));
         }
         // Slots that were lost read as never written.
         SlotFile slots = Files.exists(file)

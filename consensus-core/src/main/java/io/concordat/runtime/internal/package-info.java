@@ -1,4 +1,4 @@
-/** What the modules need to fit their surroundings: threads, class loaders, versions of libraries and saved text. */
+/** What the modules need of their surroundings: threads, files, class loaders, versions of libraries and saved text. */
 @NullMarked
 package io.concordat.runtime.internal;
 

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,9 +113,9 @@ public final class NodeKeys {
                 .map(keys::get)
                 .orElseGet(() -> Ed25519Key.generate(new SecureRandom()));
         if (home != null) {
-            replace(home.resolve(NodeFile.DATA).resolve(name(key.publicKey())), key);
+            DurableFiles.replaceSecret(home.resolve(NodeFile.DATA).resolve(name(key.publicKey())), key.pem());
             try {
-                replace(home.resolve(name(key.publicKey())), key);
+                DurableFiles.replaceSecret(home.resolve(name(key.publicKey())), key.pem());
             } catch (IOException e) {
                 LOG.warn(
                         "The new key is only in the data directory ({}). Copy it to {}: a node that loses it must be"
@@ -150,7 +149,7 @@ public final class NodeKeys {
         }
         delete(home.resolve(NodeFile.DATA), old);
         try {
-            replace(home.resolve(NodeFile.KEY_FILE), present);
+            DurableFiles.replaceSecret(home.resolve(NodeFile.KEY_FILE), present.pem());
             old.add(present.publicKey());
             delete(home, old);
         } catch (IOException e) {
@@ -180,13 +179,5 @@ public final class NodeKeys {
 
     private static String name(Bytes publicKey) {
         return "node-" + publicKey.toHex().substring(0, 16) + ".key";
-    }
-
-    private static void replace(Path file, Ed25519Key key) throws IOException {
-        Path partial = file.resolveSibling(NodeFile.KEY_FILE + ".part");
-        Files.deleteIfExists(partial);
-        key.write(partial);
-        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        DurableFiles.sync(file.resolveSibling("."));
     }
 }

@@ -20,7 +20,6 @@ import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +34,6 @@ final class FormingDirectory implements AutoCloseable {
     static final String JOINING = "joining";
 
     private static final String KEY = "forming.key";
-    private static final String PARTIAL_KEY = KEY + ".part";
     /** What {@link #store} leaves behind if it is interrupted. No other node has heard of it. */
     private static final List<String> UNFINISHED = List.of(
             JOINING,
@@ -73,10 +71,8 @@ final class FormingDirectory implements AutoCloseable {
             requireUnused(home);
             Path file = home.resolve(KEY);
             if (Files.notExists(file)) {
-                Path partial = home.resolve(PARTIAL_KEY);
-                Files.deleteIfExists(partial);
-                Ed25519Key.generate(new SecureRandom()).write(partial);
-                Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.replaceSecret(
+                        file, Ed25519Key.generate(new SecureRandom()).pem());
             }
             // The cluster may have enrolled the keys of an interrupted join.
             for (String name : JoinAttempt.hasBegunIn(home) ? List.<String>of() : UNFINISHED) {

@@ -6,8 +6,8 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.NodeFile;
-import io.concordat.net.SecretFile;
 import io.concordat.node.internal.legacy.ReleasedSingleMember;
+import io.concordat.runtime.internal.PartialFile;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
@@ -15,10 +15,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * {@code member.key} in the directory of an embedded group of one, readable by its owner alone; beside it {@code
@@ -87,7 +85,9 @@ public final class SingleMemberFile {
         List<String> names = new ArrayList<>();
         for (Path entry : Volume.list(home)) {
             String name = String.valueOf(entry.getFileName());
-            if (!name.equals(NAME + ".tmp") && !(name.equals("data") && Volume.holdsNoFile(entry))) {
+            // Up to release 0.4, an interrupted write left the ending .tmp.
+            boolean partial = name.equals(NAME + PartialFile.ENDING) || name.equals(NAME + ".tmp");
+            if (!partial && !(name.equals("data") && Volume.holdsNoFile(entry))) {
                 names.add(name);
             }
         }
@@ -142,10 +142,6 @@ public final class SingleMemberFile {
                 cluster.clientSeed().toHex(),
                 cluster.adminSeed().toHex()));
         cluster.groups().forEach(group -> lines.add(group.name()));
-        Path temporary = file.resolveSibling(NAME + ".tmp");
-        Files.deleteIfExists(temporary);
-        SecretFile.create(temporary, String.join("\n", lines) + "\n");
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.sync(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+        DurableFiles.replaceSecret(file, String.join("\n", lines) + "\n");
     }
 }

@@ -3,17 +3,18 @@ package io.concordat.storage.internal.legacy;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.internal.legacy.FormatOneLog;
+import io.concordat.runtime.internal.PartialFile;
+import io.concordat.runtime.internal.PartialFile.Access;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
 /** Converts the watermark files of data format 1, which are recognized by their size. */
 public final class FormatOneSlots {
     /** The ending of a file that is being converted. A crash may leave one. */
-    public static final String PARTIAL = ".part";
+    public static final String PARTIAL = PartialFile.ENDING;
 
     private static final int SLOT = FormatOneLog.SLOT_BYTES;
 
@@ -23,9 +24,10 @@ public final class FormatOneSlots {
     public static void migrate(Path folder) throws IOException {
         for (Path file : Volume.list(folder)) {
             if (!file.toString().endsWith(PARTIAL) && isOld(file)) {
-                Path partial = convert(file, file.resolveSibling(file.getFileName() + PARTIAL));
-                DurableFiles.sync(partial);
-                Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+                try (PartialFile next = PartialFile.of(file)) {
+                    next.write(out -> out.write(converted(file)), Access.USUAL);
+                    next.publish();
+                }
             }
         }
         DurableFiles.sync(folder);
@@ -35,10 +37,10 @@ public final class FormatOneSlots {
         return Files.isRegularFile(file) && Files.size(file) == SlotFile.SLOTS * SLOT;
     }
 
-    public static Path convert(Path file, Path to) throws IOException {
+    public static byte[] converted(Path file) throws IOException {
         Bytes old = Bytes.wrap(Files.readAllBytes(file));
         Bytes first = FormatOneLog.convertSlot(old.slice(0, SLOT));
         Bytes second = FormatOneLog.convertSlot(old.slice(SLOT, SLOT));
-        return Files.write(to, Bytes.concat(first, second).toArray());
+        return Bytes.concat(first, second).toArray();
     }
 }
