@@ -18,15 +18,12 @@ import io.concordat.files.NewMember;
 import io.concordat.files.NodeFile;
 import io.concordat.files.OutputDirectory;
 import io.concordat.net.Ed25519Key;
-import io.concordat.net.SecretFile;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.directory.InitialGroups;
 import io.concordat.node.internal.directory.InitialLimits;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.remote.Protocols;
-import io.concordat.storage.DataDirectory;
-import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -138,24 +135,16 @@ public record ClusterInit(
             throws IOException {
         // Another command may have filled it since the check.
         requireNew(directory);
-        String facts = cluster.write();
+        Settings own = Settings.of(settingsOf(ConfigKey.Scope.NODE));
+        List<NewHome> homes = new ArrayList<>();
         for (int node = 1; node <= nodes; node++) {
-            Path home = directory.resolve("node-" + node);
-            DurableFiles.createDirectories(home);
-            Files.writeString(home.resolve(ClusterFile.NAME), facts);
-            NodeFile own = new NodeFile(node, Settings.of(settingsOf(ConfigKey.Scope.NODE)));
-            Files.writeString(home.resolve(NodeFile.NAME), own.write());
-            keys.get(node - 1).write(home.resolve(NodeFile.KEY_FILE));
-            SecretFile.create(
-                    home.resolve(ClientFile.NAME), programs.get(node - 1).write());
-            DataDirectory.create(home.resolve(NodeFile.DATA), cluster.id(), node);
+            NewMember member = new NewMember(node, keys.get(node - 1), programs.get(node - 1), own);
+            homes.add(NewHome.of(directory.resolve("node-" + node), cluster, member));
         }
-        SecretFile.create(directory.resolve(ClientFile.NAME), client.write());
-        SecretFile.create(directory.resolve(ClientFile.ADMIN), admin.write());
-        NewHome.sync(directory);
-        // Last, because commands look for it: a half-made directory is no cluster.
-        Files.writeString(directory.resolve(ClusterFile.NAME), facts);
-        NewHome.sync(directory.resolve(ClusterFile.NAME));
+        homes.add(new NewHome(directory, cluster)
+                .secret(ClientFile.NAME, client.write())
+                .secret(ClientFile.ADMIN, admin.write()));
+        NewHome.writeAll(homes);
     }
 
     /**
@@ -179,7 +168,7 @@ public record ClusterInit(
                     "epoch " + history.epoch() + " has no node " + member.node() + " with this key",
                     "a member that the cluster has added");
         }
-        NewHome.write(directory, first, history, member);
+        NewHome.of(directory, first, member).epochs(history).write();
     }
 
     /** Throws {@link ConfigRefused} unless {@code directory} is new, empty, or holds empty volumes for nodes. */

@@ -6,6 +6,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.MachineVersions;
 import io.concordat.change.internal.MemberKeys;
@@ -20,9 +21,9 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
-import io.concordat.net.SecretFile;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.directory.HomeSwap;
+import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.restore.FloorChoice;
 import io.concordat.node.internal.restore.OtherMembers;
@@ -165,13 +166,15 @@ public final class ClusterRecovery {
                 SuccessorCluster.rightful(secret, newest, directory.epochs().known()));
         cluster.warnOfRevivedSecret(newest, warnings);
         Path fresh = swap.begin();
-        cluster.write(node -> fresh, survivor);
+        EpochHistory history = cluster.writeData(node -> fresh, survivor);
+        NewHome files = cluster.home(fresh, cluster.first().nodes().get(0).node(), history);
         if (admin != null) {
-            SecretFile.create(fresh.resolve(ClientFile.ADMIN), admin.write());
+            files.secret(ClientFile.ADMIN, admin.write());
         }
         if (program != null) {
-            SecretFile.create(fresh.resolve(ClientFile.NAME), program.write());
+            files.secret(ClientFile.NAME, program.write());
         }
+        files.write();
         swap.commit(first.id(), cluster.result(survivor.indexes()));
     }
 

@@ -146,6 +146,13 @@ public final class DurableFiles {
         }
     }
 
+    /** Syncs a directory with all it holds. This releases the locks that the process has on those files. */
+    public static void syncTree(Path directory) throws IOException {
+        for (Path path : Volume.walk(directory.toRealPath())) {
+            sync(path);
+        }
+    }
+
     /** Deletes a directory with all it holds; does nothing when it does not exist. Does not follow links. */
     public static void deleteTree(Path directory) throws IOException {
         if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {

@@ -88,7 +88,7 @@ public final class HomeSwap {
         StringBuilder text = new StringBuilder(TITLE + "\n" + oldCluster.toHex() + "\n" + result.floor() + "\n");
         result.indexes().forEach((group, index) -> text.append(index + " " + group + "\n"));
         DurableFiles.write(fresh.resolve(RECORD), text.toString());
-        NewHome.sync(fresh);
+        DurableFiles.syncTree(fresh);
         rename(WRITING, WHOLE);
     }
 

@@ -10,58 +10,115 @@ import io.concordat.files.EpochsFile;
 import io.concordat.files.NewMember;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
-import io.concordat.net.SecretFile;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
-import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Writes the directory of a new member, so that a crash at any step allows another attempt. */
+/**
+ * The one writer of a new directory for a node, or for the clients of a cluster. No node starts without {@code
+ * node.toml}, and no command without {@code cluster.toml}. So these two come last, when all else is durable, and a
+ * crash never leaves a directory that only looks complete.
+ *
+ * <p>It opens no other files than those it is given: closing {@code data/LOCK} would release the caller's lock.
+ */
 public final class NewHome {
-    private NewHome() {}
+    private final Path directory;
+    private final ClusterFile first;
+    private final List<Step> contents = new ArrayList<>();
+    private final List<Step> marks = new ArrayList<>();
 
-    /** The key of the member must never have run, because its data counts as new. */
-    public static void write(Path directory, ClusterFile first, EpochHistory history, NewMember member)
-            throws IOException {
+    /** Durable when it returns, and may be repeated. */
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    /** Writes nothing before {@link #write}. {@code first} becomes {@code cluster.toml}. */
+    public NewHome(Path directory, ClusterFile first) {
+        this.directory = directory;
+        this.first = first;
+        contents.add(() -> DurableFiles.createDirectories(directory));
+        marks.add(() -> DurableFiles.replace(directory.resolve(ClusterFile.NAME), first.write()));
+    }
+
+    /**
+     * The directory of a member whose key has never run, so that its data counts as new. Throws {@link ConfigRefused}
+     * if the directory is complete, or was begun with another key.
+     */
+    public static NewHome of(Path directory, ClusterFile first, NewMember member) throws IOException {
         ConfigKeys.check(member.own().values(), ConfigKey.Scope.NODE, NodeFile.NAME);
         Path key = directory.resolve(NodeFile.KEY_FILE);
-        boolean begun = Files.exists(key) && Files.size(key) > 0;
         if (Files.exists(directory.resolve(NodeFile.NAME))
-                || (begun && !Ed25519Key.read(key).seed().equals(member.key().seed()))) {
+                || (hasContent(key)
+                        && !Ed25519Key.read(key).seed().equals(member.key().seed()))) {
             throw ConfigRefused.usage(
                     directory + " is the directory of a node already; nothing was touched", "a new or empty directory");
         }
-        DurableFiles.createDirectories(directory);
-        if (!begun) {
-            Files.deleteIfExists(key);
-            member.key().write(key);
+        NewHome home = new NewHome(directory, first);
+        home.secretUnlessPresent(NodeFile.KEY_FILE, member.key().pem());
+        if (member.client() != null) {
+            home.secretUnlessPresent(ClientFile.NAME, member.client().write());
         }
-        Path client = directory.resolve(ClientFile.NAME);
-        if (member.client() != null && (Files.notExists(client) || Files.size(client) == 0)) {
-            Files.deleteIfExists(client);
-            SecretFile.create(client, member.client().write());
-        }
-        Files.writeString(directory.resolve(ClusterFile.NAME), first.write());
-        EpochsFile.write(directory, history);
-        Path data = directory.resolve(NodeFile.DATA);
-        if (!DataDirectory.isFresh(data, first.id(), member.node())) {
-            DataDirectory.create(data, first.id(), member.node());
-        }
-        sync(directory);
-        Path partial = directory.resolve(NodeFile.NAME + ".part");
-        Files.writeString(partial, new NodeFile(member.node(), member.own()).write());
-        DurableFiles.sync(partial);
-        Files.move(partial, directory.resolve(NodeFile.NAME), StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.sync(directory);
+        home.contents.add(() -> home.createData(member.node()));
+        return home.nodeFile(new NodeFile(member.node(), member.own()).write());
     }
 
-    /** Without this a power cut soon after init may take files from a cluster that has begun to run. */
-    public static void sync(Path path) throws IOException {
-        for (Path one : Volume.walk(path.toRealPath())) {
-            DurableFiles.sync(one);
+    /** Adds a file with a private key. */
+    public NewHome secret(String name, String text) {
+        contents.add(() -> DurableFiles.replaceSecret(directory.resolve(name), text));
+        return this;
+    }
+
+    public NewHome epochs(EpochHistory history) {
+        contents.add(() -> {
+            EpochsFile.write(directory, history);
+            DurableFiles.sync(directory);
+        });
+        return this;
+    }
+
+    /** Adds {@code node.toml}. */
+    public NewHome nodeFile(String text) {
+        marks.add(() -> DurableFiles.replace(directory.resolve(NodeFile.NAME), text));
+        return this;
+    }
+
+    public void write() throws IOException {
+        writeAll(List.of(this));
+    }
+
+    /** Completes the directories in their order, and none before all have their keys and data. */
+    public static void writeAll(List<NewHome> homes) throws IOException {
+        List<Step> steps = new ArrayList<>();
+        homes.forEach(home -> steps.addAll(home.contents));
+        homes.forEach(home -> steps.addAll(home.marks));
+        for (Step step : steps) {
+            step.run();
+        }
+    }
+
+    /** The cluster may have enrolled the key of an earlier attempt. */
+    private void secretUnlessPresent(String name, String text) throws IOException {
+        if (hasContent(directory.resolve(name))) {
+            contents.add(() -> DurableFiles.sync(directory.resolve(name)));
+        } else {
+            secret(name, text);
+        }
+    }
+
+    private static boolean hasContent(Path file) throws IOException {
+        return Files.exists(file) && Files.size(file) > 0;
+    }
+
+    private void createData(int node) throws IOException {
+        Path data = directory.resolve(NodeFile.DATA);
+        if (DataDirectory.isFresh(data, first.id(), node)) {
+            DurableFiles.sync(data);
+        } else {
+            DataDirectory.create(data, first.id(), node);
         }
     }
 }

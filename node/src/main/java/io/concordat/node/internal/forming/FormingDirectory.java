@@ -156,10 +156,10 @@ final class FormingDirectory implements AutoCloseable {
     /** Makes it the ordinary directory of {@code node}. Synced when it returns. */
     void store(FormingAnswer.Formed cluster, int node, Settings own) throws IOException {
         if (cluster.history().roster().voter(node).isEmpty()) {
-            Files.write(home.resolve(JOINING), new byte[0]);
+            DurableFiles.sync(Files.write(home.resolve(JOINING), new byte[0]));
         }
         NewMember member = new NewMember(node, key, new ClientFile(programKey(), false), own);
-        NewHome.write(home, cluster.first(), cluster.history(), member);
+        NewHome.of(home, cluster.first(), member).epochs(cluster.history()).write();
         Files.deleteIfExists(home.resolve(KEY));
         DurableFiles.sync(home);
     }

@@ -20,23 +20,23 @@ import io.concordat.engine.internal.restore.RestoredGroup;
 import io.concordat.engine.internal.restore.SavedStates;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
-import io.concordat.files.EpochsFile;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.RestoredCluster;
 import io.concordat.node.internal.code.ConfigurationChecks;
+import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.forming.FormingPlan;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.RocksDisk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -147,8 +147,8 @@ public final class SuccessorCluster {
         return new RestoredCluster(first.id().toHex(), first.protocol(), List.copyOf(keys.keySet()), floor, indexes);
     }
 
-    /** Writes data, key, epochs and {@code cluster.toml} of each node. Returns the history for clients. */
-    public EpochHistory write(IntFunction<Path> homes, SavedStates states) throws IOException {
+    /** Writes and syncs the data of each node. Returns the epochs of the new cluster. */
+    public EpochHistory writeData(IntFunction<Path> homes, SavedStates states) throws IOException {
         SortedMap<Integer, Disk> disks = new TreeMap<>();
         EpochHistory history = first.history();
         try {
@@ -173,13 +173,19 @@ public final class SuccessorCluster {
         } finally {
             disks.values().forEach(disk -> NodeShutdown.closeEach(disk::abandon));
         }
-        for (Map.Entry<Integer, Ed25519Key> key : keys.entrySet()) {
-            Path home = homes.apply(key.getKey());
-            key.getValue().write(home.resolve(NodeFile.KEY_FILE));
-            EpochsFile.write(home, history);
-            Files.writeString(home.resolve(ClusterFile.NAME), first.write());
+        for (int node : keys.keySet()) {
+            DurableFiles.syncTree(homes.apply(node).resolve(NodeFile.DATA));
         }
         return history;
+    }
+
+    /** The directory around the data of {@code node}, with its key. */
+    public NewHome home(Path directory, int node, EpochHistory history) {
+        return new NewHome(directory, first)
+                .secret(
+                        NodeFile.KEY_FILE,
+                        Objects.requireNonNull(keys.get(node)).pem())
+                .epochs(history);
     }
 
     private Disk newDisk(Path home, int node) throws IOException {

@@ -1,16 +1,16 @@
 package io.concordat.node.internal.restore;
 
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.internal.restore.SavedStates;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
-import io.concordat.files.EpochsFile;
 import io.concordat.files.NodeFile;
-import io.concordat.net.SecretFile;
 import io.concordat.node.internal.directory.NewHome;
-import io.concordat.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 
 /**
@@ -34,16 +34,22 @@ public record SuccessorDirectory(SortedMap<Path, String> clientFiles, SortedMap<
     }
 
     public void write(Path directory, SuccessorCluster cluster, SavedStates states) throws IOException {
-        EpochsFile.write(directory, cluster.write(node -> directory.resolve(home(node)), states));
-        for (Map.Entry<Path, String> file : clientFiles.entrySet()) {
-            SecretFile.create(directory.resolve(file.getKey()), file.getValue());
+        EpochHistory history = cluster.writeData(node -> directory.resolve(home(node)), states);
+        List<NewHome> homes = new ArrayList<>();
+        for (ClusterFile.NodeEntry member : cluster.first().nodes()) {
+            int node = member.node();
+            homes.add(cluster.home(directory.resolve(home(node)), node, history)
+                    .secret(ClientFile.NAME, client(clientFile(node)))
+                    .nodeFile(Objects.requireNonNull(nodeFiles.get(nodeFile(node)))));
         }
-        // No node starts without node.toml, and no command without cluster.toml. So they come last.
-        NewHome.sync(directory);
-        for (Map.Entry<Path, String> file : nodeFiles.entrySet()) {
-            DurableFiles.replace(directory.resolve(file.getKey()), file.getValue());
-        }
-        DurableFiles.replace(
-                directory.resolve(ClusterFile.NAME), cluster.first().write());
+        homes.add(new NewHome(directory, cluster.first())
+                .epochs(history)
+                .secret(ClientFile.NAME, client(Path.of(ClientFile.NAME)))
+                .secret(ClientFile.ADMIN, client(Path.of(ClientFile.ADMIN))));
+        NewHome.writeAll(homes);
+    }
+
+    private String client(Path file) {
+        return Objects.requireNonNull(clientFiles.get(file));
     }
 }
