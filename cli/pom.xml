@@ -83,13 +83,6 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-    <!-- Faster signatures. On other platforms it does not load, and Bouncy Castle signs. -->
-    <dependency>
-      <groupId>software.amazon.cryptools</groupId>
-      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>io.concordat</groupId>
       <artifactId>concordat-records</artifactId>

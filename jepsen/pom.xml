@@ -57,13 +57,6 @@
       <scope>compile</scope>
       <optional>true</optional>
     </dependency>
-    <!-- The tests' nodes sign as those of the program do, which takes a fraction of the CPU. -->
-    <dependency>
-      <groupId>software.amazon.cryptools</groupId>
-      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>test</scope>
-    </dependency>
     <!-- Without it the logs of the tests' nodes are empty. -->
     <dependency>
       <groupId>ch.qos.logback</groupId>

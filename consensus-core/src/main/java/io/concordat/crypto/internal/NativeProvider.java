@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * takes as long as hundreds of signatures, so it begins in the background once a program has shown that it needs many.
  */
 public final class NativeProvider {
-    /** The system property that keeps the provider unused when it is {@code false}. */
+    /** The system property that turns the provider on or off, whatever the class loader is. */
     public static final String PROPERTY = "concordat.native-signatures";
 
     private static final Logger LOG = LoggerFactory.getLogger(NativeProvider.class);
@@ -72,7 +72,19 @@ public final class NativeProvider {
     }
 
     private static boolean wanted() {
-        return !"false".equals(System.getProperty(PROPERTY))
+        String chosen = System.getProperty(PROPERTY);
+        return (chosen == null ? staysLoaded(NativeProvider.class.getClassLoader()) : !chosen.equals("false"))
                 && NativeProvider.class.getResource("/" + CLASS.replace('.', '/') + ".class") != null;
+    }
+
+    /**
+     * The provider starts a thread that never ends, which would keep a redeployed application in memory. Only the JVM's
+     * own loader, and that of an executable jar of Spring Boot, are known to last as long as the process.
+     */
+    static boolean staysLoaded(@Nullable ClassLoader loader) {
+        return loader == null
+                || loader.equals(ClassLoader.getSystemClassLoader())
+                || (loader.getClass().getName().startsWith("org.springframework.boot.loader.")
+                        && staysLoaded(loader.getParent()));
     }
 }
