@@ -23,6 +23,8 @@ final class Seal {
     private static final String TITLE = "concordat-seal 1\n";
     private static final int BLOCK = 1 << 16;
     private static final List<String> SEALED = List.of("IDENTITY", "log", "slots", "snapshots");
+    /** A differing state that is kept only for analysis. An operator may delete it. */
+    private static final String KEPT_ASIDE = "snapshots/[^/]+/aside-manifest-[^/]+";
 
     private Seal() {}
 
@@ -89,6 +91,9 @@ final class Seal {
                 continue;
             }
             Path file = found.remove(name);
+            if (file == null && name.matches(KEPT_ASIDE)) {
+                continue;
+            }
             if (file == null) {
                 return new Mismatch(name, 0, "the file is missing");
             }

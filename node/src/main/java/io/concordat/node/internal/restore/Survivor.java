@@ -26,7 +26,7 @@ public record Survivor(NodeDirectory directory, Disk disk, MachineCatalog catalo
         ReplayedNode replayed = new ReplayedNode(
                 disk, first.history(), directory.epochs().known().configuration(), this);
         Configuration newest = replayed.configuration();
-        if (replayed.of(newest.group(0).orElseThrow()).index() <= 1) {
+        if (replayed.indexes().values().stream().allMatch(index -> index <= 1)) {
             throw ConfigRefused.usage(
                     directory.home() + " contains no commands; nothing was changed", "another member, or a backup");
         }
