@@ -57,6 +57,11 @@ public interface Protocol {
         return 0;
     }
 
+    /** Why the group cannot decide even with a leader, and what an operator can do; empty if it can decide. */
+    default String stall() {
+        return "";
+    }
+
     /** A learner needs the entries after {@code index}. Compaction should keep them, within its bound in bytes. */
     default void keepLogAfter(long index) {}
 

@@ -8,9 +8,11 @@ import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.Stable;
 import io.concordat.protocol.Effect;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,6 +196,19 @@ final class Checkpoints {
         }
         ahead = null;
         adopt(next);
+    }
+
+    /** Whether a quorum can still sign one state at {@code index}. No member signs twice. */
+    boolean provable(long index) {
+        List<Hash> signed = received.values().stream()
+                .flatMap(theirs -> Stream.ofNullable(theirs.get(index)))
+                .map(one -> one.statement().digest())
+                .toList();
+        int mostEqual = signed.stream()
+                .mapToInt(digest -> Collections.frequency(signed, digest))
+                .max()
+                .orElse(0);
+        return mostEqual + core.quorums.size() - signed.size() >= core.quorums.quorum();
     }
 
     /** The own state at {@code index} was not the one that a quorum has signed. */

@@ -50,6 +50,7 @@ public final class PbftProtocol implements Protocol {
     private final SlotExecution execution;
     private final Agreement agreement;
     private final Checkpoints checkpoints;
+    private final StallWatch stall;
     private final ViewChanger changer;
     private final Catchup catchup;
     private final Retransmission retransmission;
@@ -80,6 +81,7 @@ public final class PbftProtocol implements Protocol {
         this.contact = new PeerContact(core);
         this.agreement = new Agreement(core, execution, forwarded, contact);
         this.checkpoints = new Checkpoints(core, execution);
+        this.stall = new StallWatch(core, execution, checkpoints);
         this.changer = new ViewChanger(core, checkpoints, agreement);
         this.compaction = new PbftCompaction(core, checkpoints, start);
         this.catchup = new Catchup(core, execution, changer, compaction, contact);
@@ -103,6 +105,7 @@ public final class PbftProtocol implements Protocol {
         } else {
             event.accept(writable);
             finish(low);
+            stall.stepped();
             reads.settle(recovery.lost());
             announceIntake();
         }
@@ -274,6 +277,11 @@ public final class PbftProtocol implements Protocol {
     }
 
     @Override
+    public String stall() {
+        return stall.describe();
+    }
+
+    @Override
     public void keepLogAfter(long index) {
         keptAfter = index;
     }
@@ -303,7 +311,9 @@ public final class PbftProtocol implements Protocol {
     @Override
     public List<Long> quiescentState() {
         boolean quiescent = core.view.votes() && !core.reserve.usedUp() && content() && !catchup.behind();
-        return quiescent ? List.of(core.view.number(), execution.executed(), core.slots.low()) : List.of();
+        return quiescent && !stall.waits()
+                ? List.of(core.view.number(), execution.executed(), core.slots.low())
+                : List.of();
     }
 
     @Override

@@ -68,24 +68,30 @@ record GroupHealth(@Nullable CommandFailed failure, List<Reported> conditions) {
                                     new Condition(target.group(), code, message))));
                 }
             });
-            List<Reported> differing = reported.stream()
-                    .filter(one -> one.condition().code().equals(Condition.STATES_DIFFER))
-                    .toList();
             // Under PBFT, one member alone must not make the group appear unhealthy.
-            if (differing.size()
-                    >= Protocols.named(connection.present().protocol())
-                            .replies()
-                            .matchingReplies(client.nodes().size())) {
-                failure = new CommandFailed(
-                        ErrorCode.VERIFICATION_FAILED,
-                        differing.get(0).condition().message(),
-                        "");
+            int enough = Protocols.named(connection.present().protocol())
+                    .replies()
+                    .matchingReplies(client.nodes().size());
+            List<String> stalled = messages(reported, Condition.STALLED);
+            List<String> differing = messages(reported, Condition.STATES_DIFFER);
+            if (differing.size() >= enough) {
+                failure = new CommandFailed(ErrorCode.VERIFICATION_FAILED, differing.get(0), "");
+            } else if (stalled.size() >= enough) {
+                failure = new CommandFailed(ErrorCode.NO_QUORUM, stalled.get(0), "");
             }
             if (failure == null) {
                 reported.removeIf(one -> PASSING.contains(one.condition().code()));
             }
             return new GroupHealth(failure, reported);
         }
+    }
+
+    private static List<String> messages(List<Reported> reported, String code) {
+        return reported.stream()
+                .map(Reported::condition)
+                .filter(one -> one.code().equals(code))
+                .map(Condition::message)
+                .toList();
     }
 
     /** Opens and closes a session: on a full disk, for example, reads succeed and writes do not. */

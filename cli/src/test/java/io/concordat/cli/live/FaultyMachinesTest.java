@@ -21,22 +21,26 @@ import io.concordat.api.StateMap;
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.Ran;
 import io.concordat.node.ClusterInit;
+import io.concordat.node.ClusterRecovery;
 import io.concordat.node.NodeMetrics;
 import io.concordat.node.PortAllocator;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -47,6 +51,7 @@ import org.slf4j.LoggerFactory;
 /** What an operator sees of state machines that differ or block, on members with real disks and sockets. */
 class FaultyMachinesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final List<String> GROUPS = List.of("keyed", "own", "stuck");
 
     private final List<Node> nodes = new ArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
@@ -55,6 +60,7 @@ class FaultyMachinesTest {
     private final CountDownLatch release = new CountDownLatch(1);
     private final AtomicInteger waiting = new AtomicInteger();
     private String version = "1";
+    private volatile boolean corrected;
 
     @TempDir
     Path directory;
@@ -87,7 +93,7 @@ class FaultyMachinesTest {
             last = command.bytes().toUtf8();
             map.remove(last);
             if (last.equals("all differ")) {
-                map.put("member", Integer.toString(member));
+                map.put("member", Integer.toString(corrected ? 0 : member));
             } else if (last.equals("block " + member)) {
                 block();
             }
@@ -176,22 +182,40 @@ class FaultyMachinesTest {
     }
 
     private void init(String protocol, int members) throws IOException {
-        Map<String, String> settings = Map.of("groups", "keyed,own,stuck");
+        init(protocol, members, Map.of());
+    }
+
+    private void init(String protocol, int members, Map<String, String> others) throws IOException {
+        Map<String, String> settings = new TreeMap<>(others);
+        settings.put("groups", String.join(",", GROUPS));
         int port = PortAllocator.freeRun(10 * members + 10);
         new ClusterInit(directory, protocol, members, List.of("127.0.0.1"), port, settings, false).write();
     }
 
     private void start(int members) throws Exception {
         while (nodes.size() < members) {
-            int member = nodes.size() + 1;
-            NodeBuilder builder =
-                    Concordat.node(directory.resolve("node-" + member)).onFailure(failures::add);
-            for (String group : List.of("keyed", "own", "stuck")) {
-                builder = builder.host(group, () -> new Careless(member, group.equals("own")));
-            }
-            nodes.add(builder.start());
+            nodes.add(started(nodes.size() + 1));
         }
         await(() -> nodes.stream().allMatch(Node::ready));
+    }
+
+    private Node started(int member) throws Exception {
+        NodeBuilder builder =
+                Concordat.node(directory.resolve("node-" + member)).onFailure(failures::add);
+        for (String group : GROUPS) {
+            builder = builder.host(group, () -> new Careless(member, group.equals("own")));
+        }
+        return builder.start();
+    }
+
+    private void recoverFromFirst() throws Exception {
+        stop();
+        corrected = true;
+        ClusterRecovery recovery = ClusterRecovery.of(directory.resolve("node-1"));
+        GROUPS.forEach(group -> recovery.host(group, () -> new Careless(1, group.equals("own"))));
+        recovery.run();
+        start(1);
+        submit("keyed", "next").join().orThrow();
     }
 
     private void stop() {
@@ -239,6 +263,47 @@ class FaultyMachinesTest {
     @Test
     void raftMembersNameDifferingStatesAndABlockedCallWhileTheRestContinues() throws Exception {
         differAndBlock("raft", 3);
+
+        // The same cluster shows the cures: a kept state is deleted, and one member is recovered.
+        release.countDown();
+        nodes.get(1).close();
+        try (Stream<Path> files = Files.walk(directory.resolve("node-2"))) {
+            Files.delete(files.filter(file -> file.getFileName().toString().startsWith("aside-manifest-"))
+                    .findAny()
+                    .orElseThrow());
+        }
+        nodes.set(1, started(2));
+        await(() ->
+                nodes.get(1).conditions().stream().noneMatch(one -> one.group().equals("own")));
+        recoverFromFirst();
+        assertThat(read("member")).isNotEqualTo("gone");
+    }
+
+    @Test
+    void aStalledPbftGroupIsNotReadyAfterACorrectionAndContinuesByRecover() throws Exception {
+        init("pbft", 4, Map.of("pbft.checkpoint-interval", "8"));
+        start(4);
+        submit("keyed", "all differ").join().orThrow();
+        submit("keyed", "coupon 1").join().orThrow();
+        while (reporting("keyed", Condition.STALLED).size() < 4) {
+            CompletableFuture<Outcome> next = submit("keyed", "next");
+            await(() -> next.isDone() || reporting("keyed", Condition.STALLED).size() == 4);
+            if (next.isDone()) {
+                next.join().orThrow();
+            }
+        }
+
+        stop();
+        corrected = true;
+        for (int member = 1; member <= 4; member++) {
+            nodes.add(started(member));
+        }
+        await(() -> nodes.stream().allMatch(node -> node.conditions().toString().contains("concordat recover")));
+        assertThat(reporting("keyed", Condition.STALLED)).hasSize(4);
+        assertThat(nodes).noneMatch(Node::ready);
+
+        recoverFromFirst();
+        assertThat(List.of(read("member"), read("coupon 1"))).containsExactly("0", "gone");
     }
 
     @Test

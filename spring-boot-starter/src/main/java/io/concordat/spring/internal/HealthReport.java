@@ -12,7 +12,7 @@ import java.util.Set;
 /** The health of a member or of a client's cluster, free of the types that differ between Spring Boot 3 and 4. */
 record HealthReport(String status, Map<String, Object> details) {
     private static final Set<String> NEEDS_OPERATOR =
-            Set.of(Condition.FAILED, Condition.CLOSED, Condition.STATES_DIFFER);
+            Set.of(Condition.FAILED, Condition.CLOSED, Condition.STATES_DIFFER, Condition.STALLED);
 
     /** The members of this application if it has any, else the clusters of its clients. */
     static HealthReport of(List<Node> nodes, List<ConcordatClient> clients) {

@@ -5,7 +5,7 @@ import io.concordat.engine.internal.context.Conditions;
 import io.concordat.protocol.Protocol;
 
 /**
- * Raises the conditions that follow from the protocol: no quorum, behind, recovery. Confined to the loop.
+ * Raises the conditions that follow from the protocol: no quorum, behind, recovery, stalled. Confined to the loop.
  *
  * <p>Lag is measured in time, because one batch may take microseconds or seconds. The index that the group has reached
  * becomes a goal, and the lag is the time until this replica has executed it.
@@ -52,6 +52,10 @@ final class Readiness {
         if (status.role() == Protocol.Role.RECOVERY) {
             conditions.raise(Condition.RECOVERY, "it is recovering from a state loss: " + status.recovery());
         }
+        String stall = protocol.stall();
+        if (!stall.isEmpty()) {
+            conditions.raise(Condition.STALLED, stall);
+        }
         int serving = protocol.servingLeader();
         leader = serving;
         if (serving == 0) {
@@ -76,6 +80,9 @@ final class Readiness {
         // Conditions are cleared last: between two of them the replica must not appear ready.
         if (status.role() != Protocol.Role.RECOVERY) {
             conditions.clear(Condition.RECOVERY);
+        }
+        if (stall.isEmpty()) {
+            conditions.clear(Condition.STALLED);
         }
     }
 

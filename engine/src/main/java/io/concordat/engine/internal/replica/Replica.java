@@ -358,7 +358,12 @@ public final class Replica extends ReplicaLoop {
 
     private void refreshStatus() {
         status = protocol.status();
+        String stallBefore = conditions().all().get(Condition.STALLED);
         readiness.update(protocol, status, applier.applied(), now);
+        String stall = conditions().all().get(Condition.STALLED);
+        if (stall != null && !stall.equals(stallBefore)) {
+            LOG.warn("group {}: {}", context.group().name(), stall);
+        }
         if (diskFull || batcher.lacksSpace()) {
             conditions()
                     .raise(

@@ -82,6 +82,7 @@ final class NodeMeters {
             Condition.DISK_FULL,
             Condition.STATES_DIFFER,
             Condition.REPAIRING,
+            Condition.STALLED,
             Condition.MACHINE_BLOCKED,
             Condition.REMOVED,
             Condition.FAILED);

@@ -611,6 +611,11 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
+        public String stall() {
+            return inner.stall();
+        }
+
+        @Override
         public void keepLogAfter(long index) {
             inner.keepLogAfter(index);
         }
