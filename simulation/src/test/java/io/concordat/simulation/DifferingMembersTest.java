@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +94,122 @@ class DifferingMembersTest {
 
         assertThat(damage(node).present()).isZero();
         awaitRepair(script);
+    }
+
+    private static ScriptedChanges withTable(SimulationPlan usual, Table table) {
+        SimulationPlan plan = usual.with(copy -> {
+            TableWorkload both = new TableWorkload(table, copy.workload);
+            copy.workload = both.workload();
+            copy.perMember = both::machinesOfOneMember;
+        });
+        return ScriptedChanges.withGroups(plan, 1);
+    }
+
+    /** A state that fits into one leaf has only one shape. */
+    private static ScriptedChanges withSeveralLeaves(String protocol, Map<String, String> settings) {
+        Table table = new Table(Home.KEYED_STATE, 64, 8, true, 0, Long.MAX_VALUE);
+        return withTable(plan(protocol, plan(protocol).nodes, settings), table);
+    }
+
+    /** Leaves node 2 with the contents of the others, in a tree of another shape. */
+    private static SimulatedNode reshape(ScriptedChanges script, Predicate<StateDamage> removalDue) {
+        SimulatedNode node = script.cluster.node(2);
+        script.pass(200);
+        damage(node).inflictPassing(1, () -> removalDue.test(damage(node)));
+        script.until(
+                "the keys are added and removed",
+                () -> !damage(node).pending() && damage(node).present() == 0);
+        return node;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aMemberWhoseTreeAloneDiffersIsOutvotedByStateHashesAndRepaired(String protocol) {
+        Map<String, String> snapshots = Map.of("snapshot.every-commands", "100");
+        ScriptedChanges script = withSeveralLeaves(protocol, snapshots);
+        SimulatedNode node = reshape(script, damage -> true);
+
+        script.until("it is outvoted", damage(node)::outvoted);
+
+        endsEqual(script);
+    }
+
+    /** No transfer ends within a test, so no state is replaced. */
+    private static ScriptedChanges withoutRepairs(String protocol, String snapshotEvery) {
+        Map<String, String> settings = Map.of("snapshot.transfer-rate", "1B", "snapshot.every-commands", snapshotEvery);
+        return withSeveralLeaves(protocol, settings);
+    }
+
+    private static void staysOutvoted(ScriptedChanges script, SimulatedNode node) {
+        script.run.clients.forEach(client -> client.rest(true));
+        for (int step = 0; step < 100; step++) {
+            script.pass(50);
+            assertThat(damage(node).outvoted()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void equalFingerprintsDoNotConfirmAStateThatWasNotReplaced(String protocol) {
+        ScriptedChanges script = withoutRepairs(protocol, "1000000");
+
+        staysOutvoted(script, reshape(script, StateDamage::outvoted));
+    }
+
+    @Test
+    void equalFingerprintsDoNotConfirmADifferingSnapshotAfterARestart() {
+        ScriptedChanges script = withoutRepairs("raft", "100");
+        SimulatedNode node = reshape(script, damage -> true);
+        script.until("it is outvoted", damage(node)::outvoted);
+        script.run.clients.forEach(client -> client.rest(true));
+        script.pass(300);
+
+        script.cluster.nodes.forEach(SimulatedNode::crash);
+        script.cluster.nodes.forEach(SimulatedNode::start);
+        script.until("it is withdrawn again", damage(node)::outvoted);
+
+        staysOutvoted(script, node);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void equalStateHashesConfirmAStateThatARestartHasCorrected(String protocol) {
+        ScriptedChanges script = withoutRepairs(protocol, "1000000");
+        SimulatedNode node = outvote(script, script.cluster.node(2));
+        script.run.clients.forEach(client -> client.rest(true));
+        script.pass(300);
+
+        node.crash();
+        node.start();
+        script.until("it is withdrawn again", damage(node)::outvoted);
+
+        awaitRepair(script);
+    }
+
+    @Test
+    void stoppingTheUntrustedMemberLetsAThirdOneThatLagsCopyTheOther() {
+        Map<String, String> shortLog = Map.of("snapshot.every-commands", "20", "snapshot.trailing-log", "1B");
+        ScriptedChanges script = ScriptedChanges.withGroups(plan("raft", 3, shortLog), 1);
+        SimulatedNode untrusted = script.cluster.node(1);
+        SimulatedNode third = script.cluster.node(3);
+        script.pass(200);
+        third.crash();
+        damage(untrusted).inflict(1);
+        script.pass(4_000);
+        script.run.clients.forEach(client -> client.rest(true));
+        long goal = script.cluster.invariants.execution.applied(2);
+        third.start();
+        script.pass(3_000);
+        assertThat(script.cluster.invariants.execution.applied(3))
+                .as("it waits for a snapshot")
+                .isLessThan(goal);
+
+        untrusted.crash();
+        script.run.clients.forEach(client -> client.rest(false));
+        script.until("the third has caught up", () -> script.cluster.invariants.execution.applied(3) >= goal);
+        untrusted.start();
+
+        endsEqual(script);
     }
 
     /** Node 3 has another build of the machine of {@code group} in epoch 0. */
@@ -186,12 +303,7 @@ class DifferingMembersTest {
     @ParameterizedTest
     @CsvSource({"raft, DURABLE_STORE", "pbft, OWN_STRUCTURE"})
     void aRepairReplacesADurableStoreOrAnOwnStructureToo(String protocol, Home home) {
-        SimulationPlan plan = plan(protocol).with(copy -> {
-            TableWorkload both = new TableWorkload(new Table(home, 24, 16, false, 0, Long.MAX_VALUE), copy.workload);
-            copy.workload = both.workload();
-            copy.perMember = both::machinesOfOneMember;
-        });
-        ScriptedChanges script = ScriptedChanges.withGroups(plan, 1);
+        ScriptedChanges script = withTable(plan(protocol), new Table(home, 24, 16, false, 0, Long.MAX_VALUE));
         SimulatedNode node = outvote(script, script.cluster.node(2));
 
         script.until("its state is replaced", () -> damage(node).present() == 0);

@@ -30,7 +30,9 @@ import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.Routes;
 import io.concordat.engine.internal.intake.PendingReads;
 import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
@@ -71,7 +73,8 @@ public final class Applier {
     public final DivergenceWatch divergence;
     private final StateStanding standing;
     private final MachineCalls calls;
-    private final StructureSamples samples;
+    private final StateSamples samples;
+    private final StateSamples hashSamples;
     private final InlineCalls inline;
     private final CommandReplies replies;
     private final QueryAnswers queries;
@@ -127,8 +130,6 @@ public final class Applier {
         this.standing = context.parts().standing;
         this.divergence = new DivergenceWatch(
                 name, context.self(), context.history().roster(), context.everyMember(), context.conditions());
-        this.samples =
-                new StructureSamples(clock, hasher, divergence.structure, () -> divergence.alone() ? null : freeze());
         this.blocking = new BlockedCallWatch(context, calls, hasher.views().calls(), snapshots.views.calls());
         blocking.start(this::stop);
         EndedState carried = start.carried();
@@ -144,6 +145,11 @@ public final class Applier {
         calls.settleUnless(standing::outvoted);
         GroupMachine first = carried == null ? open(restored) : carry(carried);
         this.machine = first;
+        FingerprintRule rule = first.fingerprintRule();
+        this.samples = new StateSamples(
+                clock, hasher, divergence.structure, this::freezeStructure, frozen -> frozen.ownFingerprint(rule));
+        this.hashSamples = new StateSamples(
+                clock, hasher, divergence.hashes, this::freeze, frozen -> Fingerprint.valueOf(frozen.root()));
         this.clusterNanos = first.effectiveNanos();
         this.metrics = first.metrics();
         this.applied = first.appliedIndex();
@@ -228,6 +234,19 @@ public final class Applier {
         }
     }
 
+    /** Null unless the machine has a structure of its own, and there are peers to compare it with. */
+    private @Nullable FrozenGroup freezeStructure() {
+        FrozenGroup frozen = divergence.alone() ? null : freeze();
+        return frozen == null || frozen.own() == null ? null : frozen;
+    }
+
+    /** Once a second: takes the state hash of an idle group, if a member needs it. */
+    public void sampleHash() {
+        if (divergence.hashesWanted()) {
+            onLoop(() -> hashSamples.tick(applied));
+        }
+    }
+
     public void apply(List<LogEntry> entries) {
         int count = requestsIn(entries);
         Runnable all = guarded(() -> {
@@ -305,6 +324,7 @@ public final class Applier {
             machine = null;
             snapshots.breakOff();
             samples.replaced();
+            hashSamples.replaced();
             machine = open(LoadedSnapshot.load(context.store(), id));
             while (machine().appliedIndex() < applied && machine().end() == null) {
                 repeatSome(log);
@@ -460,7 +480,8 @@ public final class Applier {
         replies.emitted(done.events());
         snapshots.executed(entry, machine());
         divergence.keyed.own(done.index(), machine().fingerprint());
-        samples.executed(done.index(), done.effectiveNanos());
+        samples.executed(done.index(), done.effectiveNanos(), true);
+        hashSamples.executed(done.index(), done.effectiveNanos(), divergence.hashesWanted());
         passed(done.index());
     }
 

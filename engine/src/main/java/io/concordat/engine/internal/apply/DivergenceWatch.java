@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.apply;
 
 import io.concordat.api.Condition;
+import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
 import io.concordat.config.internal.FaultModel;
@@ -24,6 +25,9 @@ import org.slf4j.Logger;
  * <p>A member is <em>outvoted</em> if a quorum of voters has one other state; {@code StateRepair} acts on that. Without
  * such a quorum the members can only report the difference.
  *
+ * <p>Equal fingerprints do not prove equal states, so state hashes are compared too: those of Raft's snapshots, and
+ * samples that all members take while one of them is in doubt. Only a later hash ends a difference of hashes.
+ *
  * <p>Among trusted members, one that sees a difference stays ready only if a majority has its state. Among Byzantine
  * ones, f peers may claim anything, so it takes f+1 differences.
  */
@@ -39,9 +43,12 @@ public final class DivergenceWatch {
 
     /** A sleeping group takes part in one of so many rounds. */
     private static final int ROUNDS_ASLEEP = 30;
+    /** For so many rounds after a doubt, a member asks for state hashes. A request holds as long. */
+    private static final int HASHING_ROUNDS = 5;
 
     final FingerprintComparison keyed;
     final FingerprintComparison structure;
+    final FingerprintComparison hashes;
     private final String group;
     private final List<Integer> others;
 
@@ -59,6 +66,9 @@ public final class DivergenceWatch {
     private long nextError;
     private long nextWarning;
     private volatile boolean disputed;
+    private long askUntil;
+    private long hashUntil;
+    private volatile boolean hashesWanted;
 
     DivergenceWatch(String group, int self, Roster roster, boolean byzantine, Conditions conditions) {
         this.group = group;
@@ -74,6 +84,16 @@ public final class DivergenceWatch {
         this.conditions = conditions;
         this.keyed = new FingerprintComparison(Fingerprint.KEYED_STATE, KEPT_BATCHES, others);
         this.structure = new FingerprintComparison(Fingerprint.OWN_STRUCTURE, KEPT_SAMPLES, others);
+        this.hashes = new FingerprintComparison(Fingerprint.STATE_HASH, KEPT_SAMPLES, others);
+    }
+
+    private List<FingerprintComparison> parts() {
+        return List.of(keyed, structure, hashes);
+    }
+
+    /** The members other than this one, learners included. */
+    public List<Integer> others() {
+        return others;
     }
 
     boolean alone() {
@@ -87,22 +107,57 @@ public final class DivergenceWatch {
 
     /** Null unless a quorum of voters has one other state. */
     public @Nullable Outvoted outvoted() {
-        Outvoted found = keyed.outvotedBy(peers, quorum);
-        return found == null ? structure.outvotedBy(peers, quorum) : found;
+        for (FingerprintComparison part : parts()) {
+            Outvoted found = part.outvotedBy(peers, quorum);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
     }
 
     /** Whether one of {@code nodes} had another state at the last comparison. */
     public boolean differsFromAny(List<Integer> nodes) {
-        return Stream.of(keyed, structure)
+        return parts().stream()
                 .anyMatch(part -> !Collections.disjoint(part.differing().keySet(), nodes));
     }
 
-    /** Whether a quorum, which may include this member, had its state at {@code index} or later. */
+    /** Whether a quorum, which may include this member, had its fingerprints at {@code index} or later. */
     public boolean confirmedFrom(long index) {
         return keyed.newestIndex() >= index
                 && Stream.of(keyed, structure)
                         .filter(FingerprintComparison::exists)
-                        .allMatch(part -> (votes ? 1 : 0) + part.agreeingFrom(index, peers) >= quorum);
+                        .allMatch(part -> quorumAgrees(part, index));
+    }
+
+    /** As {@link #confirmedFrom}, for the state hash. See {@link #askForHashes}. */
+    public boolean hashConfirmedFrom(long index) {
+        return quorumAgrees(hashes, index);
+    }
+
+    private boolean quorumAgrees(FingerprintComparison part, long index) {
+        return (votes ? 1 : 0) + part.agreeingFrom(index, peers) >= quorum;
+    }
+
+    /** Makes all members compare their state hashes in the next rounds. On the replica's loop. */
+    public void askForHashes() {
+        askUntil = round + HASHING_ROUNDS;
+        takeHashes();
+    }
+
+    private void takeHashes() {
+        hashUntil = round + HASHING_ROUNDS;
+        hashesWanted = true;
+    }
+
+    /** Any thread. */
+    boolean hashesWanted() {
+        return hashesWanted;
+    }
+
+    /** This member has taken a snapshot. Any thread. */
+    public void snapshotTaken(long index, Hash root) {
+        hashes.ownUnlessReplaced(index, Fingerprint.valueOf(root));
     }
 
     /**
@@ -115,14 +170,19 @@ public final class DivergenceWatch {
 
     /** The state was replaced by that at {@code index}. */
     void restored(long index, long fingerprint) {
-        structure.restored(index);
-        keyed.restored(index);
+        parts().forEach(part -> part.restored(index));
         keyed.own(index, fingerprint);
     }
 
-    /** Any thread. */
+    /** On the replica's loop. */
     public void received(int from, Fingerprint theirs) {
-        (theirs.part() == Fingerprint.KEYED_STATE ? keyed : structure).received(from, theirs);
+        switch (theirs.part()) {
+            case Fingerprint.KEYED_STATE -> keyed.received(from, theirs);
+            case Fingerprint.OWN_STRUCTURE -> structure.received(from, theirs);
+            case Fingerprint.STATE_HASH -> hashes.received(from, theirs);
+            case Fingerprint.HASH_WANTED -> takeHashes();
+            default -> {}
+        }
     }
 
     /** For a sleeping group: whether this round is needless, because earlier ones have sent the same fingerprints. */
@@ -130,8 +190,8 @@ public final class DivergenceWatch {
         boolean skips = calmRounds > CONFIRMING_ROUNDS
                 && (round + 1) % ROUNDS_ASLEEP != 0
                 && newest() == newestAtRound
-                && keyed.differing().isEmpty()
-                && structure.differing().isEmpty();
+                && !hashesWanted
+                && parts().stream().allMatch(part -> part.differing().isEmpty());
         round += skips ? 1 : 0;
         return skips;
     }
@@ -143,16 +203,18 @@ public final class DivergenceWatch {
     /** Once a second, on the replica's loop. {@code inRepair}: {@code StateRepair} reports the condition. */
     public void round(BiConsumer<Integer, Fingerprint> send, boolean inRepair) {
         round++;
+        requestHashes(send);
         long newest = newest();
         int majority = FaultModel.CRASH.quorum(peers.size() + 1);
         SortedMap<Integer, Long> differing = new TreeMap<>();
         boolean confirmed = true;
         boolean lately = false;
-        for (FingerprintComparison part : List.of(structure, keyed)) {
+        for (FingerprintComparison part : List.of(hashes, structure, keyed)) {
             SortedMap<Integer, Long> found = part.differing();
             found.keySet().retainAll(peers);
             // An outvoted member must not dispute the state of the few that are left of the quorum.
-            if (!inRepair || found.isEmpty() || found.size() >= quorum) {
+            boolean withheld = inRepair && !found.isEmpty() && found.size() < quorum;
+            if (!withheld && (hashesWanted || !part.equals(hashes))) {
                 others.forEach(peer -> part.toSend(peer).forEach(own -> send.accept(peer, own)));
             }
             lately |= part.roundFindsDifference(peers);
@@ -170,6 +232,7 @@ public final class DivergenceWatch {
                 ? differing.size() > FaultModel.BYZANTINE.tolerated(peers.size() + 1)
                 : peers.size() + 1 - differing.size() < majority || unconfirmedRounds > CONFIRMING_ROUNDS;
         if (suspect && votes) {
+            askForHashes();
             alarm(describe(differing));
             return;
         }
@@ -182,6 +245,16 @@ public final class DivergenceWatch {
                             + " itself.",
                     group,
                     describe(differing));
+        }
+    }
+
+    private void requestHashes(BiConsumer<Integer, Fingerprint> send) {
+        if (!Collections.disjoint(hashes.differing().keySet(), peers)) {
+            askForHashes();
+        }
+        hashesWanted = round <= hashUntil;
+        if (round <= askUntil) {
+            others.forEach(peer -> send.accept(peer, new Fingerprint(Fingerprint.HASH_WANTED, 1, 0)));
         }
     }
 
@@ -202,6 +275,9 @@ public final class DivergenceWatch {
                     group,
                     difference);
         }
-        conditions.raise(Condition.STATES_DIFFER, difference);
+        conditions.raise(
+                Condition.STATES_DIFFER,
+                difference + ". If no member repairs itself, restart the members with a corrected"
+                        + " state machine; if the states still differ, use `concordat recover` (docs/use/machine-failures.md)");
     }
 }

@@ -71,6 +71,13 @@ final class FingerprintComparison {
         peers.replaceAll((node, old) -> new Peer());
     }
 
+    /** As {@link #own}, for a value that may be from before a replacement at the same index. */
+    synchronized void ownUnlessReplaced(long index, long value) {
+        if (index > restoredAt) {
+            own(index, value);
+        }
+    }
+
     synchronized void own(long index, long value) {
         if (index < restoredAt || index <= indexes[newest]) {
             return;
@@ -82,8 +89,10 @@ final class FingerprintComparison {
             Fingerprint theirs = peer.ahead;
             if (theirs != null && theirs.index() <= index) {
                 peer.ahead = null;
-                if (theirs.index() == index) {
-                    peer.compare(at(newest), theirs);
+                // The peer may have had a sample that this replica has skipped, and this one too.
+                Long reported = theirs.index() == index ? Long.valueOf(theirs.value()) : peer.reports.get(index);
+                if (reported != null) {
+                    peer.compare(at(newest), new Fingerprint(part, index, reported));
                 }
             }
         }

@@ -2,6 +2,8 @@ package io.concordat.engine.internal.execution;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.legacy.OldCommandMarks;
+import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.engine.internal.state.MerkleState;
 
 /** The steps of execution that depend on the engine revision of the epoch, as the newest revision takes them. */
@@ -26,13 +28,17 @@ public interface EpochRules {
         return now + Math.max(5_000_000_000L, (timer - now) / 8);
     }
 
+    default FingerprintRule fingerprints() {
+        return FingerprintRule.PRESENT;
+    }
+
     /** Appends the {@link CommandMark} under which the reply to {@code command} is cached. */
     default void mark(Bytes command, ByteWriter out) {
-        CommandMark.appendChecksum(command, out);
+        CommandMark.append(command, out);
     }
 
     /** Replies outlast an epoch, so an earlier revision may have made the {@code mark}. */
     default boolean isMarkOf(Bytes mark, Bytes command) {
-        return CommandMark.isChecksumOf(mark, command) || CommandMark.isHashOf(mark, command);
+        return CommandMark.isMarkOf(mark, command) || OldCommandMarks.isMarkOf(mark, command);
     }
 }

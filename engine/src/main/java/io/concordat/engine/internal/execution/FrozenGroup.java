@@ -4,6 +4,7 @@ import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.engine.internal.state.FrozenState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -13,8 +14,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
+import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,13 +52,13 @@ public record FrozenGroup(long index, long effectiveNanos, FrozenState view, @Nu
         return new Content(root(view.root(), digest), view.bytes() + count.bytes);
     }
 
-    /** A checksum of the machine's own structure. It takes a full pass, but is much cheaper than a hash. */
-    public long ownChecksum() {
-        CRC32C crc = new CRC32C();
+    /** The fingerprint of the machine's own structure. It takes a full pass, but is much cheaper than the state hash. */
+    public long ownFingerprint(FingerprintRule rule) {
+        Checksum sum = rule.forStructure();
         if (own != null) {
-            write(own, new CheckedOutputStream(new CountingStream(), crc));
+            write(own, new CheckedOutputStream(new CountingStream(), sum));
         }
-        return crc.getValue();
+        return sum.getValue();
     }
 
     /** The machine's own structure, for {@code restore}. */

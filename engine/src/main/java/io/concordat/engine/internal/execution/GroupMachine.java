@@ -21,6 +21,7 @@ import io.concordat.engine.internal.execution.Sessions.SessionEvents;
 import io.concordat.engine.internal.execution.UserMachine.ApplyFailedException;
 import io.concordat.engine.internal.legacy.FirstRevision;
 import io.concordat.engine.internal.legacy.OldEpochRules;
+import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
@@ -94,6 +95,7 @@ public final class GroupMachine {
         this.state = state;
         EpochStart epoch = EpochSettings.decode(settings);
         this.rules = OldEpochRules.orPresent(epoch.revision());
+        state.follow(rules.fingerprints());
         this.floor = epoch.restoreFloor();
         this.bounds = StateQuota.Bounds.of(settings, context.group());
         StateQuota quota = new StateQuota(state, bounds);
@@ -495,6 +497,10 @@ public final class GroupMachine {
     /** As {@link MerkleState#fingerprint}. It does not cover a structure of the machine's own. */
     public int fingerprint() {
         return state.fingerprint();
+    }
+
+    public FingerprintRule fingerprintRule() {
+        return rules.fingerprints();
     }
 
     /** Whether the first {@link StateMachine#open} has made writes that were kept. */

@@ -24,6 +24,7 @@ import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.replica.Replica;
 import io.concordat.engine.internal.snapshot.StoreCheckpoints;
+import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;
@@ -203,7 +204,7 @@ final class ChangeReadiness {
                             GroupMachine.empty(context, setup.limits(), setup.settings(), machines);
                         } else if (group.equals(before) && machines.isOneObject()) {
                             // A machine that was passed as one object must not be opened while it runs.
-                            long unused = frozen.ownChecksum();
+                            long unused = frozen.ownFingerprint(FingerprintRule.PRESENT);
                         } else {
                             GroupMachine.continuing(frozen, context, setup.limits(), setup.settings(), machines);
                         }

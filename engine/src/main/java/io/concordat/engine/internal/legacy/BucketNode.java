@@ -58,13 +58,14 @@ public final class BucketNode {
     /** The same object when nothing changes, so that digests survive. */
     public static BucketNode put(@Nullable BucketNode at, Bytes key, Bytes value) {
         if (at == null) {
-            return new BucketNode(key.compact(), value.compact(), FrozenState.checksum(key, value), null, null);
+            return new BucketNode(key.compact(), value.compact(), CrcFingerprints.RULE.ofEntry(key, value), null, null);
         }
         int order = key.compareTo(at.key);
         if (order == 0) {
             return at.value.equals(value)
                     ? at
-                    : new BucketNode(at.key, value.compact(), FrozenState.checksum(key, value), at.left, at.right);
+                    : new BucketNode(
+                            at.key, value.compact(), CrcFingerprints.RULE.ofEntry(key, value), at.left, at.right);
         }
         if (order < 0) {
             BucketNode left = put(at.left, key, value);

@@ -2,12 +2,11 @@ package io.concordat.engine.internal.legacy;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.execution.CommandMark;
 import io.concordat.engine.internal.execution.EpochRules;
 import io.concordat.engine.internal.state.MerkleState;
 
 /** The epochs of engine revisions 2 and 3. */
-public enum OldEpochRules implements EpochRules {
+public enum OldEpochRules implements FourthRevisionRules {
     SECOND {
         @Override
         public void prepare(MerkleState state) {
@@ -20,6 +19,7 @@ public enum OldEpochRules implements EpochRules {
         return switch (revision) {
             case 2 -> SECOND;
             case 3 -> THIRD;
+            case 4 -> FOURTH;
             default -> PRESENT;
         };
     }
@@ -46,11 +46,11 @@ public enum OldEpochRules implements EpochRules {
 
     @Override
     public void mark(Bytes command, ByteWriter out) {
-        CommandMark.appendHash(command, out);
+        OldCommandMarks.appendHash(command, out);
     }
 
     @Override
     public boolean isMarkOf(Bytes mark, Bytes command) {
-        return CommandMark.isHashOf(mark, command);
+        return OldCommandMarks.isHashOf(mark, command);
     }
 }

@@ -19,6 +19,9 @@ import org.slf4j.Logger;
  * Withdraws a replica whose state differs from that of a quorum, and lets it return when a quorum has confirmed its
  * state. Meanwhile it votes and keeps its log, but does not lead, and {@link StateRepair} replaces its state. The
  * parts that answer clients or send snapshots ask {@link StateStanding} themselves. Confined to the loop.
+ *
+ * <p>Equal fingerprints confirm only a state that was replaced. Any other needs the state hash of a quorum: after keys
+ * were added and removed again, for example, the contents are equal but the trees are not.
  */
 final class OutvotedReplica {
     private static final Logger LOG = Logs.of(OutvotedReplica.class);
@@ -28,6 +31,8 @@ final class OutvotedReplica {
      * log may be the longest of those that run, and then no other member can be elected.
      */
     private static final int LEADERLESS_ROUNDS = 10;
+    /** After so many rounds without equal hashes, the state is replaced. Release 0.4 sends none on request. */
+    private static final int UNPROVED_ROUNDS = 5;
 
     private final ReplicaContext context;
     private final ReplicaLoop replica;
@@ -44,6 +49,8 @@ final class OutvotedReplica {
 
     private long rounds;
     private long leaderless;
+    /** Rounds in which only the fingerprints have agreed. */
+    private long unproved;
 
     OutvotedReplica(ReplicaLoop replica, Protocol protocol, AdminRequests admin, StateRepair repair) {
         this.context = repair.context;
@@ -72,6 +79,7 @@ final class OutvotedReplica {
         }
         boolean news = !standing.outvoted();
         standing.outvoted(found);
+        repair.differs();
         if (news) {
             LOG.error(
                     "group {}: REPLICAS HAVE DIVERGED: the state here differs from that of a quorum, found"
@@ -108,8 +116,10 @@ final class OutvotedReplica {
         List<Integer> voters = standing.quorum().stream()
                 .filter(applier.divergence.voters()::contains)
                 .toList();
-        return repair.replacedAt() == 0 && !repair.replacing() && applier.divergence.differsFromAny(voters)
-                ? new Outvoted(voters, standing.differsAt())
+        boolean due = unproved > UNPROVED_ROUNDS || applier.divergence.differsFromAny(voters);
+        List<Integer> sources = voters.isEmpty() ? applier.divergence.voters() : voters;
+        return due && !sources.isEmpty() && !repair.replacedSinceDifference() && !repair.replacing()
+                ? new Outvoted(sources, standing.differsAt())
                 : null;
     }
 
@@ -152,13 +162,18 @@ final class OutvotedReplica {
         leaderless = before && protocol.servingLeader() == 0 ? leaderless + 1 : 0;
         protocol.avoidLeading(standing.outvoted() && leaderless < LEADERLESS_ROUNDS);
         long differsAt = standing.differsAt();
+        boolean seemsRight = standing.outvoted() && !repair.replacing() && applier.divergence.confirmedFrom(differsAt);
+        unproved = seemsRight && !proved() ? unproved + 1 : 0;
+        if (unproved > 0) {
+            applier.divergence.askForHashes();
+        }
         if (standing.outvoted()) {
             base.ask(applier.divergence.voters());
         }
         if (!standing.outvoted()) {
             context.conditions().clear(Condition.REPAIRING);
             replaceOldSnapshot();
-        } else if (!repair.replacing() && applier.divergence.confirmedFrom(differsAt)) {
+        } else if (seemsRight && unproved == 0) {
             repair.abandon();
             disprovedAt = 0;
             applier.confirmed(differsAt, repair.source(), () -> replica.post(this::returned));
@@ -172,6 +187,11 @@ final class OutvotedReplica {
             report();
         }
         standing.store();
+    }
+
+    private boolean proved() {
+        return repair.replacedSinceDifference()
+                || applier.divergence.hashConfirmedFrom(Math.max(standing.differsAt(), seenDisproof));
     }
 
     private void returned() {

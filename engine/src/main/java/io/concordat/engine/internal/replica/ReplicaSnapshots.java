@@ -27,7 +27,6 @@ import io.concordat.runtime.Invariant;
 import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,9 +38,7 @@ final class ReplicaSnapshots {
     private static final long ROOT_WAIT_NANOS = 60_000_000_000L;
 
     private final SnapshotStore store;
-    private final SnapshotServer server;
     private final SnapshotFetch.Context fetching;
-    private final Executor pool;
     private final Applier applier;
     private final DurableProgress progress;
     private final ReplicaLoop replica;
@@ -49,7 +46,7 @@ final class ReplicaSnapshots {
     private final EpochHistory history;
     private final LogTail epochBoundary;
     private boolean holdsEarlierEpochs;
-    private final boolean membersAreTrusted;
+
     private @Nullable SnapshotFetch fetch;
     private volatile long snapshotIndex;
     private volatile long firstIndex;
@@ -61,7 +58,6 @@ final class ReplicaSnapshots {
             ReplicaLoop replica,
             SnapshotServer.Sender sender) {
         this.store = context.store();
-        this.pool = context.pool();
         this.applier = applier;
         this.progress = progress;
         this.replica = replica;
@@ -70,23 +66,15 @@ final class ReplicaSnapshots {
         this.epochBoundary = context.boundary();
         this.holdsEarlierEpochs = epochBoundary.index() > 0 && context.opened().snapshot() == null;
         long rate = KeptSnapshots.rate(context.setup().settings());
-        this.server = kept.server;
-        this.fetching = new SnapshotFetch.Context(context.clock(), pool, replica.loop, replica::post, sender, rate);
+        this.fetching =
+                new SnapshotFetch.Context(context.clock(), context.pool(), replica.loop, replica::post, sender, rate);
         SnapshotMark marked = context.opened().snapshot();
         this.snapshotIndex = marked == null ? 0 : marked.index();
         this.firstIndex = context.opened().firstIndex();
-
-        this.membersAreTrusted = !context.everyMember();
     }
 
     void received(int sender, SnapshotMessage message) {
-        if (message instanceof SnapshotMessage.Taken taken) {
-            // Without trust, checkpoints compare the states. One member alone must not raise the alarm.
-            if (membersAreTrusted) {
-                // It reads the list of snapshots, which waits for the disk while old ones are removed.
-                pool.execute(() -> server.compare(sender, taken));
-            }
-        } else if (fetch != null) {
+        if (fetch != null) {
             fetch.received(sender, message);
         }
     }

@@ -63,16 +63,21 @@ final class StateExchange {
     void compare() {
         outvoted.round();
         divergence.round(peers::send, standing.outvoted());
+        repair.applier.sampleHash();
     }
 
     /** Members whose protocol does not compare states do so by snapshots: equal indexes must have equal states. */
     void taken(SnapshotMark mark) {
-        if (!context.everyMember() && context.votes()) {
+        if (!context.everyMember()) {
+            divergence.snapshotTaken(mark.index(), mark.id().root());
             SnapshotMessage taken =
                     new SnapshotMessage.Taken(mark.index(), mark.id().root());
-            replica.post(() -> mark.membership().members().stream()
-                    .filter(member -> member.node() != context.self())
-                    .forEach(member -> peers.send(member.node(), taken)));
+            replica.post(() -> {
+                // An outvoted member must not dispute the state of the others.
+                if (!standing.outvoted()) {
+                    divergence.others().forEach(member -> peers.send(member, taken));
+                }
+            });
         }
     }
 
@@ -86,11 +91,14 @@ final class StateExchange {
             replica.post(() -> {
                 if (piece instanceof Fingerprint theirs) {
                     divergence.received(sender, theirs);
+                } else if (piece instanceof SnapshotMessage.Taken taken) {
+                    long value = Fingerprint.valueOf(taken.manifest());
+                    divergence.received(sender, new Fingerprint(Fingerprint.STATE_HASH, taken.index(), value));
                 } else {
                     snapshots.received(sender, piece);
                     repair.received(sender, piece);
                 }
-                if (piece instanceof Fingerprint || piece instanceof SnapshotMessage.Absent) {
+                if (!(piece instanceof SnapshotMessage.Piece)) {
                     outvoted.check();
                 }
             });

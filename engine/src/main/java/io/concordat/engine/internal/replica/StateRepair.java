@@ -49,6 +49,7 @@ final class StateRepair {
     private boolean replacing;
     private @Nullable SnapshotId source;
     private long replacedAt;
+    private boolean fresh;
 
     StateRepair(
             ReplicaContext context,
@@ -140,6 +141,7 @@ final class StateRepair {
         if (index > 0) {
             source = id;
             replacedAt = index;
+            fresh = true;
             LOG.warn(
                     "group {}: the state was replaced by the snapshot of a quorum at index {}, and the log is executed"
                             + " up to {}",
@@ -194,6 +196,16 @@ final class StateRepair {
     /** The index that was executed when the state was last replaced; 0 for never. */
     long replacedAt() {
         return replacedAt;
+    }
+
+    /** A quorum differs from the present state, even if that came from a repair. */
+    void differs() {
+        fresh = false;
+    }
+
+    /** Whether this replica has replaced its state since it last differed. False after a restart. */
+    boolean replacedSinceDifference() {
+        return fresh;
     }
 
     /** The snapshot that has last replaced the state. */

@@ -18,6 +18,10 @@ public record Fingerprint(int part, long index, long value) implements SnapshotM
 
     /** Of the rules under which the replica executes epoch 0. They are equal at all indexes. */
     public static final int FIRST_RULES = 2;
+    /** The beginning of the state hash. It covers all parts, and the shape of the tree. */
+    public static final int STATE_HASH = 3;
+    /** Without a value: the sender asks for {@link #STATE_HASH}es. */
+    public static final int HASH_WANTED = 4;
 
     private static final Bytes TAG = Bytes.utf8("concordat/fingerprint/1\n");
 
@@ -36,10 +40,14 @@ public record Fingerprint(int part, long index, long value) implements SnapshotM
         return part;
     }
 
+    public static long valueOf(Hash stateHash) {
+        return stateHash.bytes().u64(0);
+    }
+
     /** From the fields on the wire; null if they are not those of a fingerprint. */
     static @Nullable Fingerprint in(long index, Hash manifest, int part) {
         Bytes content = manifest.bytes();
-        return content.slice(0, TAG.length()).equals(TAG) && part >= KEYED_STATE && part <= FIRST_RULES
+        return content.slice(0, TAG.length()).equals(TAG) && part >= KEYED_STATE && part <= HASH_WANTED
                 ? new Fingerprint(part, index, content.u64(TAG.length()))
                 : null;
     }

@@ -139,21 +139,6 @@ public final class SnapshotServer {
         }
     }
 
-    /** Compares the state hash of another replica with the local one; logs and returns the difference, or null. */
-    public @Nullable String compare(int by, SnapshotMessage.Taken theirs) {
-        for (Manifest ours : store.manifests()) {
-            if (ours.index() == theirs.index() && !ours.root().equals(theirs.manifest())) {
-                String wrong = "REPLICAS HAVE DIVERGED: at index " + ours.index() + " the state of node " + by
-                        + " has the hash " + theirs.manifest() + ", here it is " + ours.root()
-                        + ". A member that differs from a quorum repairs itself; `concordat status` names it."
-                        + " The cause is a state machine that is not deterministic, or another build on one node";
-                LOG.error(wrong);
-                return wrong;
-            }
-        }
-        return null;
-    }
-
     /** Closes the streams of a durable store whose transfers have ended. Blocks. */
     public void closeIdleStreams() {
         Set<Integer> readers;

@@ -4,8 +4,6 @@ import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.legacy.BucketState;
-import io.concordat.runtime.HostRuntime.SeededRandom;
-import java.util.zip.CRC32C;
 
 /**
  * The state as it stood at one moment: a {@link TreeState}, or before engine revision 3 a {@link BucketState}. A write
@@ -26,7 +24,7 @@ public abstract class FrozenState implements View {
     /** Memory that all entries are estimated to take: a function of the content. */
     public abstract long heapBytes();
 
-    /** The sum of the {@link #checksum checksums} of all entries. */
+    /** See {@link FingerprintRule#ofEntry}. It does not cover the shape of a tree. */
     public abstract int fingerprint();
 
     /** The same object when nothing changes. */
@@ -34,12 +32,4 @@ public abstract class FrozenState implements View {
 
     /** The same object when the key is absent. */
     public abstract FrozenState without(Bytes key);
-
-    /** Members compare it, so it must not change. A CRC is linear: unmixed, swapped values could cancel out. */
-    public static int checksum(Bytes key, Bytes value) {
-        CRC32C crc = new CRC32C();
-        crc.update(key.backingArray(), key.backingOffset(), key.length());
-        crc.update(value.backingArray(), value.backingOffset(), value.length());
-        return (int) SeededRandom.mix(((long) key.length() << 32) | crc.getValue());
-    }
 }

@@ -32,6 +32,7 @@ public final class MerkleState implements KeyedState {
 
     private long reshapes;
 
+    private FingerprintRule rule = FingerprintRule.PRESENT;
     private boolean writable = true;
     private long bytes;
     private long overwritten;
@@ -52,10 +53,22 @@ public final class MerkleState implements KeyedState {
     /** Changes to the form of engine revision 3, unless it has that. Takes a pass over all entries. */
     public synchronized void becomeTree() {
         if (current instanceof BucketState) {
-            current = TreeState.of(current);
-            marked = current;
-            settled = current;
+            begin(TreeState.of(current));
         }
+    }
+
+    /** From now on a tree has the fingerprint of {@code next}. Buckets keep theirs. Not within a batch. */
+    public synchronized void follow(FingerprintRule next) {
+        rule = next;
+        if (freeze() instanceof TreeState tree) {
+            begin(tree);
+        }
+    }
+
+    private void begin(TreeState tree) {
+        current = tree.following(rule);
+        marked = current;
+        settled = current;
     }
 
     @Override

@@ -59,7 +59,7 @@ final class TreeBuilder {
             Bytes key = Entries.key(entry);
             Bytes value = Entries.value(entry);
             payload += (long) key.length() + value.length();
-            fingerprint += FrozenState.checksum(key, value);
+            fingerprint += FingerprintRule.PRESENT.ofEntry(key, value);
         }
     }
 
@@ -88,6 +88,6 @@ final class TreeBuilder {
         for (int level = 0; level < top; level++) {
             end(level);
         }
-        return new TreeState(take(top), payload, fingerprint);
+        return new TreeState(take(top), payload, FingerprintRule.PRESENT, fingerprint);
     }
 }

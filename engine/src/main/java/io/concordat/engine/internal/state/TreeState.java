@@ -7,16 +7,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The state as one ordered tree with a hash in each node. Its root depends on the content and on the shape. */
 public final class TreeState extends FrozenState {
-    public static final TreeState EMPTY = new TreeState(TreeNode.EMPTY, 0, 0);
+    public static final TreeState EMPTY = new TreeState(TreeNode.EMPTY, 0, FingerprintRule.PRESENT, 0);
 
     final TreeNode top;
+    final FingerprintRule rule;
 
     /** Of all keys and values. */
     private final long payload;
 
     private final int fingerprint;
 
-    TreeState(TreeNode top, long payload, int fingerprint) {
+    TreeState(TreeNode top, long payload, FingerprintRule rule, int fingerprint) {
+        this.rule = rule;
         this.top = top;
         this.payload = payload;
         this.fingerprint = fingerprint;
@@ -30,6 +32,19 @@ public final class TreeState extends FrozenState {
             return true;
         });
         return builder.finish();
+    }
+
+    /** The same tree, with the fingerprint of {@code next}. Another rule takes a pass over all entries. */
+    TreeState following(FingerprintRule next) {
+        if (next.equals(rule)) {
+            return this;
+        }
+        int[] sum = {0};
+        scan(Bytes.EMPTY, Bytes.EMPTY, (key, value) -> {
+            sum[0] += next.ofEntry(key, value);
+            return true;
+        });
+        return new TreeState(top, payload, next, sum[0]);
     }
 
     @Override

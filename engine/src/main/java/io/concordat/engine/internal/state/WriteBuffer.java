@@ -193,10 +193,10 @@ final class WriteBuffer {
         for (Write write : reshaping) {
             top = top.set(write.key, write.entry);
         }
-        return new TreeState(top, heapBytes - top.count * FrozenState.ENTRY_OVERHEAD, fingerprint);
+        return new TreeState(top, heapBytes - top.count * FrozenState.ENTRY_OVERHEAD, base.rule, fingerprint);
     }
 
-    private static int checksum(@Nullable Object entry) {
-        return entry == null ? 0 : FrozenState.checksum(Entries.key(entry), Entries.value(entry));
+    private int checksum(@Nullable Object entry) {
+        return entry == null ? 0 : base.rule.ofEntry(Entries.key(entry), Entries.value(entry));
     }
 }

@@ -11,6 +11,7 @@ import io.concordat.change.Roster;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.engine.internal.context.Conditions;
+import io.concordat.engine.internal.context.Outvoted;
 import io.concordat.engine.internal.epoch.EpochCodec;
 import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.engine.internal.snapshot.SnapshotMessage.Absent;
@@ -204,6 +205,44 @@ class DivergenceWatchTest {
         }
         members.get(2).structure.own(4, 2);
         assertThat(after(5)).isEqualTo("..!");
+    }
+
+    private void hashed(long index, String states) {
+        for (int i = 0; i < states.length(); i++) {
+            members.get(i).snapshotTaken(index, Hash.of(Bytes.utf8(states.substring(i, i + 1))));
+        }
+    }
+
+    @Test
+    void onlyEqualStateHashesEndADifferenceOfStateHashes() {
+        group(3, false);
+        executed(1, "abc");
+        after(3);
+        assertThat(marked(DivergenceWatch::hashesWanted)).isEqualTo("!!!");
+        hashed(1, "abc");
+
+        executed(2, "aaa");
+        assertThat(after(20)).isEqualTo("!!!");
+
+        hashed(2, "aaa");
+        assertThat(after(12)).isEqualTo("...");
+        assertThat(marked(DivergenceWatch::hashesWanted))
+                .as("hashing ends with the doubt")
+                .isEqualTo("...");
+    }
+
+    @Test
+    void aSnapshotThatOnlyThePeersHaveTakenDoesNotHideTheNextOne() {
+        group(3, false);
+        DivergenceWatch member = members.get(0);
+        for (int peer = 2; peer <= 3; peer++) {
+            member.received(peer, new Fingerprint(Fingerprint.STATE_HASH, 5, 50));
+            member.received(peer, new Fingerprint(Fingerprint.STATE_HASH, 9, 90));
+        }
+
+        member.snapshotTaken(9, Hash.ZERO);
+
+        assertThat(member.outvoted()).isEqualTo(new Outvoted(List.of(2, 3), 9));
     }
 
     @Test

@@ -22,7 +22,7 @@ class CommandMarkTest {
     private GroupMachine machine = entries.machine;
 
     @Test
-    void X10_fromRevisionFourAChecksumTellsARetryFromAnotherCommand() {
+    void X10_inRevisionFourAChecksumTellsARetryFromAnotherCommand() {
         openIn(4);
         run(client.commands(1, COMMAND));
 
@@ -42,6 +42,21 @@ class CommandMarkTest {
         enter(4);
         assertThat(run(client.commands(1, COMMAND))).isEqualTo("#0");
         assertThat(run(client.commands(1, TWIN))).isEqualTo("NUMBER_REUSED");
+    }
+
+    @Test
+    void fromRevisionFiveCommandsWithOneCrcAreToldApartAndOlderRepliesStay() {
+        openIn(3);
+        run(client.commands(1, "first"));
+        enter(4);
+        run(client.commands(2, "second"));
+        enter(5);
+        run(client.commands(3, COMMAND));
+
+        assertThat(run(client.commands(3, TWIN))).isEqualTo("NUMBER_REUSED");
+        assertThat(run(client.commands(1, "first"))).isEqualTo("#0");
+        assertThat(run(client.commands(2, "second"))).isEqualTo("#1");
+        assertThat(run(client.commands(3, COMMAND))).isEqualTo("#2");
     }
 
     @Test

@@ -16,9 +16,7 @@ import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
 import io.concordat.engine.internal.snapshot.SnapshotWriter.WriteJob;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.protocol.Event;
-import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.SeededRandom;
-import io.concordat.runtime.ThreadRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,19 +48,6 @@ class SnapshotStoreTest {
         MerkleState state = States.of(2, 5, 4 << 20);
         States.write(SnapshotStore.open(folder), 7, state);
         assertThat(Objects.requireNonNull(States.newest(folder)).state().root()).isEqualTo(state.root());
-    }
-
-    @Test
-    void F01_aReplicaWithAnotherStateAtTheSameIndexIsReported() throws Exception {
-        SnapshotStore store = SnapshotStore.open(folder);
-        Manifest ours = States.write(store, 7, States.of(1, 10, 10));
-        Clock clock = new ThreadRuntime("unused", e -> {}).clock();
-        SnapshotServer server = new SnapshotServer(store, Runnable::run, clock, (to, message) -> {}, 1 << 20);
-        Hash other = States.of(2, 10, 10).root();
-        assertThat(server.compare(2, new SnapshotMessage.Taken(7, ours.root()))).isNull();
-        assertThat(server.compare(2, new SnapshotMessage.Taken(8, other))).isNull();
-        assertThat(server.compare(2, new SnapshotMessage.Taken(7, other)))
-                .contains("DIVERGED", "index 7", "node 2", "concordat status");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.legacy.BucketState;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -37,6 +38,7 @@ class BufferedWritesTest {
     private static String history(MerkleState state, int freezesOneIn) {
         Random random = new Random(5);
         Random reads = new Random(freezesOneIn);
+        state.follow(OldEpochRules.THIRD.fingerprints());
         FrozenState expected = BucketState.EMPTY;
         Hash roots = Hash.ZERO;
         for (int batch = 0; batch < 400; batch++) {

@@ -8,6 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.legacy.BucketState;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -96,7 +97,10 @@ class TreeStateTest {
                     assertThat(steady.bytes()).isEqualTo(records.length());
                     assertThat(content(steady)).containsExactlyEntriesOf(content(buckets));
                     assertThat(List.of(steady.fingerprint(), restored.fingerprint()))
-                            .containsOnly(buckets.fingerprint());
+                            .containsOnly(TreeState.of(buckets).fingerprint());
+                    assertThat(steady.following(OldEpochRules.THIRD.fingerprints())
+                                    .fingerprint())
+                            .isEqualTo(buckets.fingerprint());
                     assertThat(List.of(steady.heapBytes(), restored.heapBytes()))
                             .containsOnly(buckets.heapBytes());
                 }

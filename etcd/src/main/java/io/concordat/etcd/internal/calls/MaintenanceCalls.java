@@ -3,6 +3,7 @@ package io.concordat.etcd.internal.calls;
 import io.concordat.api.GroupStatus;
 import io.concordat.api.Node;
 import io.concordat.api.ServiceFront;
+import io.concordat.etcd.internal.legacy.CrcOfKeys;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.state.KeyRange;
@@ -25,7 +26,7 @@ import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
 
 /** Status, members, alarms and hashes. */
 public final class MaintenanceCalls {
@@ -137,7 +138,8 @@ public final class MaintenanceCalls {
                             view.checkRevision(request.getRevision());
                             long last = request.getRevision() > 0 ? request.getRevision() : view.revision();
                             long first = Math.max(1, view.figures().compacted());
-                            CRC32C sum = new CRC32C();
+                            Checksum sum = CrcOfKeys.orPresent(
+                                    backend.context().node().configuration().revision(), new KeysHash());
                             Consumer<StoredEvent> add =
                                     event -> sum.update(event.keyValue().toByteArray());
                             view.history().scan(KeyRange.ALL, Place.after(first), event -> {
@@ -145,9 +147,10 @@ public final class MaintenanceCalls {
                                 return true;
                             });
                             view.history().replay(Place.after(first), last).forEach(each -> add.accept(each.event()));
+                            int hash = (int) sum.getValue();
                             return HashResponse.newBuilder()
                                     .setHeader(store.header(view.revision()))
-                                    .setHash(sum.getValue() == 0 ? EMPTY_HASH : (int) sum.getValue())
+                                    .setHash(hash == 0 ? EMPTY_HASH : hash)
                                     .setCompactRevision(view.figures().compacted())
                                     .setHashRevision(last)
                                     .build();

@@ -2,6 +2,8 @@ package io.concordat.simulation.internal.faults;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.GroupLimits;
+import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
 public final class DifferingMembers {
     public static final String MISSED_EDITS = "missed-edits";
     public static final String DAMAGED_STATES = "damaged-states";
+    public static final String SURPLUS_KEYS = "surplus-keys";
 
     private static final long MILLI = 1_000_000;
 
@@ -118,7 +121,15 @@ public final class DifferingMembers {
     }
 
     void damage(SimulatedNode node, int group) {
-        node.monitor(group).damage.inflict(++damages);
+        StateDamage damage = node.monitor(group).damage;
+        // Near a limit of the state, more keys would change results.
+        boolean roomy = GroupLimits.usual(cluster.epochs.newest().settings()).equals(GroupLimits.usual(Settings.NONE));
+        if (roomy && context.random.chance(0.5)) {
+            damage.inflictPassing(++damages, damage::outvoted);
+            cluster.tally.countInHandovers(SURPLUS_KEYS, 1);
+        } else {
+            damage.inflict(++damages);
+        }
         cluster.tally.countInHandovers(DAMAGED_STATES, 1);
     }
 

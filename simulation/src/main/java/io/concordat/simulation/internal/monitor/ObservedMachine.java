@@ -106,11 +106,14 @@ public final class ObservedMachine implements StateMachine {
     }
 
     /** That value also carries the damage that the simulator inflicts. */
-    private void storeLast(CommandPosition position) {
+    private void storeLast(CommandPosition position, Command command) {
         if (epoch == 0) {
             invariants.states.executesInFirstEpoch(node, position.index(), build);
         }
-        store(LAST_COMMAND, monitor.damage.stored(raw(LAST_COMMAND, 0), position.order()));
+        store(
+                LAST_COMMAND,
+                monitor.damage.stored(
+                        raw(LAST_COMMAND, 0), position.order(), Objects.requireNonNull(counters), command));
     }
 
     private void store(Bytes key, long value) {
@@ -153,7 +156,7 @@ public final class ObservedMachine implements StateMachine {
         if (monitor.damage.pending()) {
             monitor.changes.deviate(command);
         }
-        storeLast(position);
+        storeLast(position, command);
         invariants.execution.sessionCommand(node, command.session(), command.number(), index);
         invariants.clients.executes(command.session(), command.clusterNanos());
         if (services != null && forService(command.bytes())) {

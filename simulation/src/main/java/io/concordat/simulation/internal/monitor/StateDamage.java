@@ -1,7 +1,11 @@
 package io.concordat.simulation.internal.monitor;
 
+import io.concordat.api.Command;
+import io.concordat.api.KeyedState;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.StateInvariants;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The damage in the state of one replica. It is a number in unused bits of a stored value. No result depends on it,
@@ -19,6 +23,8 @@ public final class StateDamage {
     /** The damage for which the replica was outvoted. */
     private long found;
 
+    private @Nullable SurplusKeys surplus;
+
     StateDamage(int node, StateInvariants invariants) {
         this.node = node;
         this.invariants = invariants;
@@ -31,15 +37,26 @@ public final class StateDamage {
     /** The next command leaves {@code damage} in the state. */
     public void inflict(long damage) {
         pending = damage;
+        surplus = null;
+    }
+
+    /** As {@link #inflict}, with {@link SurplusKeys}. When {@code removalDue}, a command removes them and the number. */
+    public void inflictPassing(long damage, BooleanSupplier removalDue) {
+        pending = damage;
+        surplus = new SurplusKeys(removalDue);
     }
 
     /** What to store for the command at {@code order}, in place of {@code before}. */
-    long stored(long before, long order) {
+    long stored(long before, long order, KeyedState state, Command command) {
         holds(before);
         if (pending != 0) {
             invariants.damaged(CommandPosition.indexOf(order));
             present = pending;
             pending = 0;
+        }
+        if (surplus != null && surplus.addOrRemove(state, command)) {
+            surplus = null;
+            present = 0;
         }
         return order | (present << SHIFT);
     }
