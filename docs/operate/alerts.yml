@@ -59,7 +59,7 @@ groups:
           summary: "Node {{ or $labels.exported_node $labels.node }} is not ready in group {{ $labels.group }}: {{ $labels.condition }}."
 
       - alert: ConcordatMemberBroken
-        expr: concordat_condition{condition=~"disk-full|states-differ|machine-blocked|failed"} == 1
+        expr: concordat_condition{condition=~"disk-full|states-differ|stalled|machine-blocked|failed"} == 1
         for: 30s
         labels: {severity: critical}
         annotations:

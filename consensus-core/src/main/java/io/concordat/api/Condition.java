@@ -33,7 +33,7 @@ public record Condition(String group, String code, String message) {
     public static final String STATES_DIFFER = "states-differ";
     /** The state differs from that of a quorum. The member answers no client until it has replaced the state. */
     public static final String REPAIRING = "repairing";
-    /** The group orders no commands, because its members have not agreed on a checkpoint. The message names the cure. */
+    /** The group orders no commands, because it has not agreed on a checkpoint. The message names the cure. */
     public static final String STALLED = "stalled";
     /** A call into the state machine does not return. */
     public static final String MACHINE_BLOCKED = "machine-blocked";

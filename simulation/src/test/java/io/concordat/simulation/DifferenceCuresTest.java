@@ -121,6 +121,21 @@ class DifferenceCuresTest {
         assertThat(cluster.member(2).notReady()).isOne();
     }
 
+    @Test
+    void aRestartOfAllMembersDoesNotHideADifferenceThatOnlyHashesShow() {
+        CrowdedCluster cluster = cluster("raft", 4, Map.of("snapshot.every-commands", "1"));
+        cluster.millisUntilReady();
+        cluster.member(3).crash();
+        serves(cluster);
+        List<Member> running = cluster.members.subList(0, 2);
+        awaitReports(cluster, Condition.STATES_DIFFER, running);
+
+        running.forEach(Member::crash);
+        running.forEach(Member::start);
+
+        awaitReports(cluster, Condition.STATES_DIFFER, running);
+    }
+
     private static final class Stamp implements StateMachine {
         private final String value;
         private StateMap<String> values;

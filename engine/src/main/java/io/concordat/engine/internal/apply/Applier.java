@@ -202,6 +202,9 @@ public final class Applier {
         if (from != null) {
             snapshots.restored(from.manifest(), opened.changedByOpen());
             divergence.restored(opened.appliedIndex(), opened.fingerprint());
+            if (!opened.changedByOpen()) {
+                divergence.startsFrom(opened.appliedIndex(), from.manifest().root());
+            }
         }
         return opened;
     }

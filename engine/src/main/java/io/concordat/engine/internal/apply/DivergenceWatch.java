@@ -155,6 +155,11 @@ public final class DivergenceWatch {
         return hashesWanted;
     }
 
+    /** The first rounds compare that snapshot, or a restart of all members would hide a difference of hashes. */
+    void startsFrom(long index, Hash root) {
+        hashes.own(index, Fingerprint.valueOf(root));
+    }
+
     /** This member has taken a snapshot. Any thread. */
     public void snapshotTaken(long index, Hash root) {
         hashes.ownUnlessReplaced(index, Fingerprint.valueOf(root));
@@ -214,7 +219,7 @@ public final class DivergenceWatch {
             found.keySet().retainAll(peers);
             // An outvoted member must not dispute the state of the few that are left of the quorum.
             boolean withheld = inRepair && !found.isEmpty() && found.size() < quorum;
-            if (!withheld && (hashesWanted || !part.equals(hashes))) {
+            if (!withheld && (hashesWanted || round <= HASHING_ROUNDS || !part.equals(hashes))) {
                 others.forEach(peer -> part.toSend(peer).forEach(own -> send.accept(peer, own)));
             }
             lately |= part.roundFindsDifference(peers);
@@ -278,6 +283,7 @@ public final class DivergenceWatch {
         conditions.raise(
                 Condition.STATES_DIFFER,
                 difference + ". If no member repairs itself, restart the members with a corrected"
-                        + " state machine; if the states still differ, use `concordat recover` (docs/use/machine-failures.md)");
+                        + " state machine; if the states still differ, use `concordat recover`"
+                        + " (docs/use/machine-failures.md)");
     }
 }

@@ -52,7 +52,7 @@ public record FrozenGroup(long index, long effectiveNanos, FrozenState view, @Nu
         return new Content(root(view.root(), digest), view.bytes() + count.bytes);
     }
 
-    /** The fingerprint of the machine's own structure. It takes a full pass, but is much cheaper than the state hash. */
+    /** The fingerprint of the machine's own structure. It takes a full pass, but is cheaper than the state hash. */
     public long ownFingerprint(FingerprintRule rule) {
         Checksum sum = rule.forStructure();
         if (own != null) {

@@ -103,7 +103,7 @@ public final class LogReplay {
         log.each(replay::execute);
         EpochEnd end = replay.machine.end();
         return new Result(
-                whole(replay.machine, replay.checkpoints),
+                whole(replay.machine, replay.checkpoints, replay.definition()),
                 replay.definition(),
                 end == null ? replay.configuration() : end.next());
     }
@@ -118,15 +118,15 @@ public final class LogReplay {
         GroupMachine machine =
                 GroupMachine.empty(context, code.limits(agreed), EpochSettings.of(configuration), machines);
         machine.apply(LogChain.genesis(context, configuration.roster().membership(configuration.epoch())));
-        return new Result(whole(machine, checkpoints), group, configuration);
+        return new Result(whole(machine, checkpoints, group), group, configuration);
     }
 
     /** The state with the content of its durable store, if it has one. */
-    private static FrozenGroup whole(GroupMachine machine, StoreCheckpoints checkpoints) {
+    private static FrozenGroup whole(GroupMachine machine, StoreCheckpoints checkpoints, GroupDefinition group) {
         FrozenGroup frozen = machine.freezeDurably();
         Summary store = StoreRecord.read(frozen.view());
         if (store == null) {
-            return frozen;
+            return frozen.guardedBy(new MachineCalls(group.name()));
         }
         return new FrozenGroup(frozen.index(), frozen.effectiveNanos(), frozen.view(), out -> {
             try (InputStream in = checkpoints.read(frozen.index(), store)) {

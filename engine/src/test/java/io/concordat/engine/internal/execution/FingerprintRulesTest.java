@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Fingerprints of data whose length and CRC32C are equal. Earlier revisions must stay as their releases compute them. */
+/** Fingerprints of data whose length and CRC32C are equal. Earlier revisions must keep their rule. */
 class FingerprintRulesTest {
     private static final Bytes VALUE = Bytes.utf8("edknxurb");
     private static final Bytes TWIN = Bytes.utf8("vrsvxkqp");

@@ -40,7 +40,7 @@ public final class StateDamage {
         surplus = null;
     }
 
-    /** As {@link #inflict}, with {@link SurplusKeys}. When {@code removalDue}, a command removes them and the number. */
+    /** As {@link #inflict}, with {@link SurplusKeys}. When {@code removalDue}, they and the number are removed. */
     public void inflictPassing(long damage, BooleanSupplier removalDue) {
         pending = damage;
         surplus = new SurplusKeys(removalDue);
