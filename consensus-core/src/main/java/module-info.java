@@ -5,6 +5,7 @@ module io.concordat.core {
     requires com.google.protobuf;
     requires org.bouncycastle.provider;
     requires org.slf4j;
+    requires static jdk.management;
 
     exports io.concordat;
     exports io.concordat.api;

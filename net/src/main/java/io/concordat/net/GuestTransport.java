@@ -11,6 +11,8 @@ import io.concordat.net.internal.handshake.PendingHandshakes;
 import io.concordat.net.internal.socket.IoLoops;
 import io.concordat.net.internal.socket.ListenAddress;
 import io.concordat.net.internal.trust.Endpoint;
+import io.concordat.runtime.internal.DescriptorBudget;
+import io.concordat.runtime.internal.DescriptorBudget.Port;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -60,9 +62,11 @@ public final class GuestTransport implements AutoCloseable {
         InetSocketAddress address = ListenAddress.resolve(wanted, InetAddress::getAllByName);
         GuestService service = new GuestService(secret, answers);
         WireCounters counters = new WireCounters();
-        PendingHandshakes pending = new PendingHandshakes(Limits.DEFAULTS::halfOpenConnections, counters);
+        PendingHandshakes pending = new PendingHandshakes(
+                () -> DescriptorBudget.ofProcess().forAnonymous(Port.PEER, Limits.DEFAULTS.halfOpenConnections()),
+                counters);
         HandshakeRateLimiter pace = new HandshakeRateLimiter(Limits.DEFAULTS::handshakesPerSecond, loops.next());
-        ChannelFuture bound = loops.server()
+        ChannelFuture bound = loops.server(Port.PEER)
                 .option(ChannelOption.AUTO_READ, true)
                 .childHandler(new ChannelInitializer<>() {
                     @Override

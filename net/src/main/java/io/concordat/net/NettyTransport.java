@@ -26,6 +26,8 @@ import io.concordat.net.internal.socket.SocketKind;
 import io.concordat.net.internal.trust.CurrentEpoch;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello.RejectReason;
+import io.concordat.runtime.internal.DescriptorBudget;
+import io.concordat.runtime.internal.DescriptorBudget.Port;
 import io.concordat.runtime.internal.PortBudget;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
@@ -269,6 +271,7 @@ public final class NettyTransport implements Transport {
                     "node {}: INSECURE, no TLS: every process that reaches the ports can act as any node or client",
                     config.self());
         }
+        clientHandshakes.execute(this::warnOfFewDescriptors);
         loops.every(STALL_CHECK_MILLIS, () -> closeStalled(STALL_NANOS));
         review();
         accept(peerPort);
@@ -279,6 +282,18 @@ public final class NettyTransport implements Transport {
             port.reportLinks();
         });
         loops.every(REPEAT_EPOCHS_MILLIS, inbox::repeat);
+    }
+
+    private void warnOfFewDescriptors() {
+        int possible = DescriptorBudget.ofProcess().forAdmittedClients();
+        if (possible < endpoint.limits().connections()) {
+            LOG.warn(
+                    "node {}: the limit on open files leaves room for {} client connections, but limits.connections is"
+                            + " {}. Raise that limit (ulimit -n) to four times the connections that the node should accept.",
+                    config.self(),
+                    possible,
+                    endpoint.limits().connections());
+        }
     }
 
     private Bytes ownAddress() {
@@ -444,13 +459,16 @@ public final class NettyTransport implements Transport {
     }
 
     private Channel open(InetSocketAddress address, boolean forPeers) {
-        PendingHandshakes pending =
-                new PendingHandshakes(() -> endpoint.limits().halfOpenConnections(), counters);
+        Port port = forPeers ? Port.PEER : Port.CLIENT;
+        PendingHandshakes pending = new PendingHandshakes(
+                () -> DescriptorBudget.ofProcess()
+                        .forAnonymous(port, endpoint.limits().halfOpenConnections()),
+                counters);
         // A member opens a connection per lane, and all members may come at once.
         IntSupplier perSecond = () -> endpoint.limits().handshakesPerSecond()
                 + (forPeers ? endpoint.enrolment().nodes().size() * Lane.values().length : 0);
         HandshakeRateLimiter pace = new HandshakeRateLimiter(perSecond, loops.next());
-        ChannelFuture bound = loops.server()
+        ChannelFuture bound = loops.server(port)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {

@@ -15,6 +15,7 @@ import io.concordat.net.internal.trust.Hello;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.DescriptorBudget;
 import io.concordat.runtime.internal.PortBudget;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
@@ -181,7 +182,11 @@ public final class ClientPort implements PortRole {
         if (of != null && of.connections >= endpoint.limits().connectionsPerClient()) {
             return "this key has reached limits.connections-per-client = " + of.connections;
         }
-        return clients.size() < endpoint.limits().connections() + (admin ? SPARE_FOR_ADMINISTRATORS : 0)
+        int counted = clients.size() - (admin ? SPARE_FOR_ADMINISTRATORS : 0);
+        if (counted >= DescriptorBudget.ofProcess().forAdmittedClients()) {
+            return "the node needs its remaining file descriptors; raise its limit on open files (ulimit -n)";
+        }
+        return counted < endpoint.limits().connections()
                 ? null
                 : "the node has reached limits.connections = "
                         + endpoint.limits().connections();

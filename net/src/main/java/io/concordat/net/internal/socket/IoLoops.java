@@ -1,5 +1,7 @@
 package io.concordat.net.internal.socket;
 
+import io.concordat.runtime.internal.DescriptorBudget;
+import io.concordat.runtime.internal.DescriptorBudget.Port;
 import io.concordat.runtime.internal.Libraries;
 import io.concordat.runtime.internal.OwnedThreads;
 import io.netty.bootstrap.Bootstrap;
@@ -74,10 +76,11 @@ public final class IoLoops implements AutoCloseable {
     }
 
     /** Does not accept before its auto-read is switched on. */
-    public ServerBootstrap server() {
+    public ServerBootstrap server(Port port) {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
                 .channel(sockets.server())
+                .handler(new AcceptGate(DescriptorBudget.ofProcess(), port))
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.AUTO_READ, false)

@@ -1,6 +1,8 @@
 package io.concordat.node.internal.http;
 
 import io.concordat.error.internal.Causes;
+import io.concordat.runtime.internal.DescriptorBudget;
+import io.concordat.runtime.internal.DescriptorBudget.Port;
 import io.concordat.runtime.internal.OwnedThreads;
 import io.concordat.runtime.internal.PortBudget;
 import io.netty.bootstrap.ServerBootstrap;
@@ -44,8 +46,11 @@ final class HttpListener implements AutoCloseable {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        admit(channel);
-                        channel.pipeline().addLast(new HttpServerCodec(), new SingleRequest(pages, budget.open()));
+                        if (admit(channel)) {
+                            channel.pipeline().addLast(new HttpServerCodec(), new SingleRequest(pages, budget.open()));
+                        } else {
+                            ChannelFuture unused = channel.close();
+                        }
                     }
                 })
                 .bind(address)
@@ -71,12 +76,18 @@ final class HttpListener implements AutoCloseable {
     }
 
     /** Evicts the oldest connection, so that idle ones cannot keep a health check out. */
-    private void admit(Channel channel) {
+    private boolean admit(Channel channel) {
+        DescriptorBudget descriptors = DescriptorBudget.ofProcess();
         open.removeIf(other -> !other.isOpen());
-        if (open.size() >= MAX_CONNECTIONS) {
+        if (open.size() >= descriptors.forAnonymous(Port.HTTP, MAX_CONNECTIONS)) {
             ChannelFuture unused = open.iterator().next().close();
         }
+        if (!descriptors.take(Port.HTTP)) {
+            return false;
+        }
+        channel.closeFuture().addListener(closed -> descriptors.giveBack(Port.HTTP));
         open.add(channel);
+        return true;
     }
 
     @Override
