@@ -24,7 +24,6 @@ record RaftConfig(
         int windowBytes,
         int cacheBytes,
         int applyBytes,
-        int readBytes,
         int pendingReads,
         long trailingBytes,
         long leaseNanos) {
@@ -58,7 +57,6 @@ record RaftConfig(
                 limits.peerWindowBytes(),
                 limits.entryCacheBytes() / 2, // the other half is for what a snapshot retains
                 (int) Math.min(4L * limits.batchBytes(), limits.pendingBytes()),
-                (int) Math.min(2L * limits.batchBytes() + (64 << 10), 1 << 30),
                 limits.pendingReads(),
                 settings.bytes("snapshot.trailing-log", "256MiB"),
                 leaseNanos(settings, agreed));

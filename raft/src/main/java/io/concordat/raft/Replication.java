@@ -86,8 +86,11 @@ final class Replication {
         long to = Math.max(from, log.durable());
         long token = readTokens.getAsLong();
         progress.reading(token);
-        out.add(new Effect.ReadLog(
-                token, from, to, from < progress.next() ? config.readBytes() : config.appendBytes()));
+        // The entry that is read only for its hash must not crowd out the next one, however large the two are.
+        out.add(
+                from < progress.next()
+                        ? new Effect.ReadLog(token, from, Math.min(to, progress.next()), Integer.MAX_VALUE)
+                        : new Effect.ReadLog(token, from, to, config.appendBytes()));
     }
 
     /** A message begins with the hash of the entry before its first one. If that is unknown, the entry is read too. */

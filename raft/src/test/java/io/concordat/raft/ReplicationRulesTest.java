@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Hash;
+import io.concordat.config.Limits;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.HardState;
@@ -15,6 +16,7 @@ import io.concordat.raft.RaftMessage.Heartbeat;
 import io.concordat.raft.RaftMessage.Position;
 import io.concordat.raft.RaftMessage.Verdict;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Rules of replication and commit. Each name begins with the planted bug that the test catches. */
@@ -31,6 +33,25 @@ class ReplicationRulesTest {
         assertThat(b.replica.disk.hardState).isEqualTo(new HardState(5, 0));
         b.replica.pump();
         assertThat(b.lastSent(AppendReply.class).index()).isEqualTo(3);
+    }
+
+    @Test
+    void aFollowerCatchesUpOverEntriesThatAreLargerThanABatch() {
+        TestCluster cluster = new TestCluster(3, 1);
+        cluster.limits = Limits.DEFAULTS.with(Map.of("batchBytes", 1 << 10, "entryCacheBytes", 1 << 10));
+        cluster.replicas.values().forEach(replica -> replica.start(new Recovery.Intact()));
+        cluster.elect(1);
+        cluster.isolate(3);
+        for (int id = 1; id <= 3; id++) {
+            cluster.at(1).step(new Event.Proposed(id, 0, List.of(Fixtures.bundle(100_000))));
+            cluster.run(2);
+        }
+
+        cluster.heal();
+        cluster.restart(3, new Recovery.Intact());
+        cluster.run(100);
+
+        assertThat(cluster.at(3).commit()).isEqualTo(cluster.at(1).commit()).isEqualTo(5);
     }
 
     @Test
