@@ -48,6 +48,15 @@ public final class Budget {
         return true;
     }
 
+    /** The most that {@link #take} grants this part when nothing else is taken. */
+    public long mostAtOnce() {
+        int levels = 0;
+        for (Budget level = this; level != null; level = level.whole) {
+            levels++;
+        }
+        return most.get() / levels;
+    }
+
     /** Counts what is already in memory, without checking the bound; {@link #left} may become negative. */
     public void add(long amount) {
         for (Budget level = this; level != null; level = level.whole) {

@@ -32,7 +32,7 @@ public final class InProcessNetwork {
     private static final String NOT_ENROLLED = "this key is not enrolled";
 
     private final Map<Integer, NodeTransport> nodes = new TreeMap<>();
-    private final int bound;
+    private volatile int bound;
     private volatile @Nullable Configuration followed;
 
     /** {@code bound}: bytes in flight per connection and lane. */
@@ -63,6 +63,8 @@ public final class InProcessNetwork {
                 return;
             }
             followed = configuration;
+            // It never shrinks, because frames of the epoch before may still be under way.
+            bound = Math.max(bound, (int) configuration.settings().bytes("limits.connection-outbound-bytes", "0B"));
             running = List.copyOf(nodes.values());
         }
         running.stream()
@@ -172,7 +174,7 @@ public final class InProcessNetwork {
             Map<Lane, Pipe> lanes = new EnumMap<>(Lane.class);
             for (Lane lane : Lane.values()) {
                 Pipe[] self = new Pipe[1];
-                self[0] = new Pipe(other.loop, bound, frame -> theirs.received(number, lane, frame, self[0]));
+                self[0] = new Pipe(other.loop, frame -> theirs.received(number, lane, frame, self[0]));
                 lanes.put(lane, self[0]);
             }
             outbound.put(other.number, lanes);
@@ -193,9 +195,9 @@ public final class InProcessNetwork {
     /**
      * One direction of a connection: delivers frames in order, with a bound in bytes, and can be paused. Thread-safe.
      */
-    private static final class Pipe implements PeerReceiver.Flow {
+    private final class Pipe implements PeerReceiver.Flow {
         private final Executor loop;
-        private final int bound;
+
         private final Consumer<Frame> receiver;
         private final Deque<Frame> waiting = new ArrayDeque<>();
         private long bytes;
@@ -204,9 +206,8 @@ public final class InProcessNetwork {
         private boolean closed;
 
         /** {@code receiver} is called on {@code loop}. */
-        Pipe(Executor loop, int bound, Consumer<Frame> receiver) {
+        Pipe(Executor loop, Consumer<Frame> receiver) {
             this.loop = loop;
-            this.bound = bound;
             this.receiver = receiver;
         }
 
@@ -281,8 +282,8 @@ public final class InProcessNetwork {
             this.receiver = receiver;
             this.dialer = dialer;
             this.listener = listener;
-            this.toClient = new Pipe(dialer.loop, bound, listener::received);
-            this.toNode = new Pipe(node.loop, bound, frame -> receiver.received(this, frame));
+            this.toClient = new Pipe(dialer.loop, listener::received);
+            this.toNode = new Pipe(node.loop, frame -> receiver.received(this, frame));
         }
 
         void open() {

@@ -5,6 +5,7 @@ import io.concordat.NodeBuilder;
 import io.concordat.api.Node;
 import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EtcdQuota;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -77,7 +78,10 @@ public final class EtcdServer implements AutoCloseable {
         all.putIfAbsent("etcd.listen", "127.0.0.1:0");
         Node node = builder.start();
         try {
-            Alone context = new Alone(node, Settings.of(all), directory == null ? Path.of("") : directory);
+            Alone context = new Alone(
+                    node,
+                    Settings.of(CommandLimits.expanded(all, Settings.NONE)),
+                    directory == null ? Path.of("") : directory);
             return new EtcdServer(node, RunningEndpoint.start(context, views, false));
         } catch (StartRefused | RuntimeException | Error e) {
             node.close();

@@ -254,16 +254,14 @@ public final class ClusterRestore {
             members.add(new ClusterMember(
                     i + 1, old.key(), true, placed.host(), placed.peerPort(), placed.clientPort(), name));
         }
-        TreeMap<String, String> agreed = new TreeMap<>(saved.settings().values());
-        agreed.putAll(layout.settingsOf(ConfigKey.Scope.CLUSTER));
-        agreed.remove("protocol");
+
         return ClientRights.carried(
                 saved,
                 Configuration.first(
                         new Roster(layout.protocol(), members),
                         Invitation.withoutNodeNumbers(saved.clients()),
                         saved.groups(),
-                        ConfigKeys.explicit(Settings.of(agreed)),
+                        ConfigKeys.changed(saved.settings(), layout.settingsOf(ConfigKey.Scope.CLUSTER)),
                         saved.revision()));
     }
 

@@ -453,8 +453,12 @@ public final class TestCluster implements AutoCloseable {
             case "services" -> inForce(changes.addServices("main", names, CHANGE));
             case "groups" -> inForce(changes.addGroups(names, CHANGE));
             default ->
-                change(next -> next.withSettings(
-                        ConfigKeys.explicit(next.withSetting(key, value).settings())));
+                change(next -> {
+                    TreeMap<String, String> values =
+                            new TreeMap<>(next.settings().values());
+                    values.putAll(ConfigKeys.expanded(Map.of(key, value), next.settings()));
+                    return next.withSettings(ConfigKeys.explicit(Settings.of(values)));
+                });
         };
     }
 

@@ -89,6 +89,8 @@ class ExtremeSettingsTest {
     private static List<ConfigKey> agreedKeys() {
         return ConfigKeys.all().stream()
                 .filter(key -> key.scope() == ConfigKey.Scope.CLUSTER && key.kind() != ConfigKey.Kind.TEXT)
+                // It only stands for limits that are set here themselves.
+                .filter(key -> !key.name().equals("limits.command-bytes"))
                 .toList();
     }
 

@@ -107,7 +107,7 @@ class ManyGroupsTest {
 
             assertThat(ConfigKeys.bytes(settings, "limits.state-bytes")).isEqualTo(127 * MIB);
             assertThat(ConfigKeys.bytes(settings, "limits.state-bytes-per-client"))
-                    .isEqualTo(63 * MIB);
+                    .isEqualTo(127 * MIB / 2);
             put(cluster.running.get(1).group("g"), 1, 100).orThrow();
             assertThat(length(cluster.restart(1).group("g"), 1)).isEqualTo("100");
         }

@@ -2,22 +2,38 @@ package io.concordat.node;
 
 import static io.concordat.node.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.api.Command;
 import io.concordat.api.KeyedState;
+import io.concordat.api.Outcome;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.CommandLimits;
+import io.concordat.change.internal.FrameLimits;
+import io.concordat.change.internal.GroupLimits;
+import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.files.ConfigKeys;
+import io.concordat.files.ConfigRefused;
 import io.concordat.files.HeapBudget;
 import io.concordat.node.internal.directory.InitialLimits;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.member.NodeHeap;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The limits of a node fit its heap and its clients. */
 class NodeLimitsTest {
@@ -76,6 +92,69 @@ class NodeLimitsTest {
         assertThat(new NodeHeap(Settings.NONE, 1, 0, 494 * MIB).warning())
                 .as("-Xmx512m with the serial collector")
                 .isNull();
+    }
+
+    private static Settings ofInit(String command, int groups, String heap) {
+        TreeMap<String, String> agreed = new TreeMap<>(Map.of(CommandLimits.KEY, command));
+        InitialLimits.addToCluster(agreed, groups, Settings.of(Map.of("jvm.heap", heap)));
+        return Settings.of(agreed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 128MiB", "8, 2, 512MiB", "8, 10, 512MiB", "32, 2, 1GiB", "128, 1, 4GiB"})
+    void initFitsAllLimitsToTheLargestCommand(int mebibytes, int groups, String heap) {
+        Limits limits = ConfigKeys.limits(ofInit(mebibytes + "MiB", groups, heap));
+
+        assertThat(FrameLimits.of(limits, 3).violation()).isNull();
+        assertThat(CommandLimits.forClients(limits, 3).bundleBytes()).isGreaterThan(mebibytes << 20);
+        assertThat(CommandLimits.mostReplyBytes(limits)).isGreaterThan(mebibytes << 20);
+    }
+
+    @Test
+    void aCommandThatIsTooLargeForTheHeapIsRefusedWithAHeapThatWorks() {
+        assertThatThrownBy(() -> ofInit("32MiB", 1, "512MiB"))
+                .isInstanceOfSatisfying(
+                        ConfigRefused.class, e -> assertThat(e.expected()).contains("jvm.heap = 839MiB"));
+        Settings large = ofInit("32MiB", 1, "839MiB");
+
+        assertThatThrownBy(() -> HeapBudget.checkJvm(Settings.NONE, large, 256 * MIB))
+                .hasMessageContaining("this JVM has 256MiB");
+        HeapBudget.checkJvm(large, large, 256 * MIB);
+    }
+
+    @Test
+    void membersInOneProcessFollowTheLargestCommand() {
+        try (TestCluster cluster = TestCluster.raft(2)
+                .host("g", Values::new)
+                .set(CommandLimits.KEY, "1MiB")
+                .start()) {
+            assertThat(cluster.group("g").submit(new byte[9 << 20]).join()).isInstanceOf(Outcome.Refused.class);
+            cluster.group("g").submit(new byte[1 << 20]).join().orThrow();
+
+            cluster.set(CommandLimits.KEY, "9MiB");
+
+            cluster.group("g")
+                    .within(Duration.ofSeconds(60))
+                    .submit(new byte[9 << 20])
+                    .join()
+                    .orThrow();
+        }
+    }
+
+    @Test
+    void aClientKeyKeepsItsShareHoweverManyGroupsAreAdded() {
+        ClusterMember member = new ClusterMember(1, Bytes.wrap(new byte[32]), true, "localhost", 1, 2, "");
+        Configuration now = Configuration.first(
+                new Roster("raft", List.of(member)), List.of(), List.of(group(0)), Settings.NONE, 4);
+        for (int groups = 1; groups < 16; groups++) {
+            now = GroupLimits.dividedAmong(now.withGroup(group(groups)), groups);
+            GroupLimits limits = GroupLimits.usual(now.settings());
+            assertThat(limits.perClient()).isEqualTo(limits.state() / 2);
+        }
+    }
+
+    private static GroupDefinition group(int id) {
+        return new GroupDefinition(id, "g" + id, List.of(), List.of("1"), 0);
     }
 
     @Test

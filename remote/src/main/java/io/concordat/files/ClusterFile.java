@@ -98,6 +98,7 @@ public record ClusterFile(
                         "protocol at the top of the file, services and further groups under [[group]]");
             }
         }
+        ConfigKeys.checkExpanded(settings, origin);
         if (settings.containsKey(RestoreFloor.KEY)) {
             throw ConfigRefused.usage(
                     origin + ": " + RestoreFloor.KEY + " has no effect in a file", "--floor of restore or recover");

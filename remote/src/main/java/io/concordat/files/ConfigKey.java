@@ -1,6 +1,7 @@
 package io.concordat.files;
 
 import io.concordat.config.Settings.Units;
+import io.concordat.config.internal.ByteSizes;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,10 +60,7 @@ public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, l
         String shown(long value) {
             return switch (this) {
                 case DURATION -> value % 1_000_000_000L == 0 ? value / 1_000_000_000L + "s" : value / 1_000_000 + "ms";
-                case BYTES ->
-                    value % (1 << 20) == 0
-                            ? (value >> 20) + "MiB"
-                            : value % (1 << 10) == 0 ? (value >> 10) + "KiB" : value + "B";
+                case BYTES -> ByteSizes.exact(value);
                 default -> Long.toString(value);
             };
         }

@@ -8,6 +8,7 @@ import static io.concordat.files.ConfigKey.Kind.TEXT;
 import static io.concordat.files.ConfigKey.Scope.CLUSTER;
 import static io.concordat.files.ConfigKey.Scope.NODE;
 
+import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.LocalOverrides;
 import io.concordat.change.internal.RestoreFloor;
@@ -31,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigKeys {
     /** Keys that stand for other parts of a configuration than its settings. */
     public static final List<String> OUTSIDE_SETTINGS = List.of("protocol", "services", "groups");
-
-    /** Of a bundle's header, signature and frame. */
-    private static final int BUNDLE_OVERHEAD = 512;
 
     private static final Limits USUAL = Limits.DEFAULTS;
     private static final List<ConfigKey> OF_A_NODE = List.of(
@@ -119,6 +117,9 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, BYTES, "snapshot.trailing-log", "256MiB", "1 to 64GiB")
                     .means("How much log before the newest snapshot is kept for connected members that still"
                             + " need it. If a durable store is larger than this, its size is used instead."),
+            ConfigKey.of(CLUSTER, BYTES, CommandLimits.KEY, "", "16KiB to 128MiB")
+                    .means("The largest command. Setting it adjusts limits.bundle-bytes and the frames and queues that"
+                            + " a command passes through. Only those limits are written to cluster.toml."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes", "256MiB", "1MiB to 64GiB")
                     .means("The memory that the state of one group may use. Each entry is estimated as its"
                             + " content plus 160 bytes."),
@@ -190,7 +191,7 @@ public final class ConfigKeys {
             limit(
                     "bundle-bytes",
                     USUAL.bundleBytes(),
-                    "The largest bundle of commands. It also limits the size of one command."),
+                    "The largest bundle of commands. It follows from limits.command-bytes."),
             limit("bundle-commands", USUAL.bundleCommands(), "The most commands in one bundle."),
             limit(
                     "batch-bytes",
@@ -403,7 +404,7 @@ public final class ConfigKeys {
             }
         }
         Limits limits = USUAL.with(others);
-        checkTogether(limits);
+        refuse(CommandLimits.violation(limits));
         try {
             GroupLimits.byGroup(settings);
         } catch (IllegalArgumentException e) {
@@ -412,16 +413,49 @@ public final class ConfigKeys {
         return limits;
     }
 
-    /** A bundle that fits no queue would be refused for ever. */
-    private static void checkTogether(Limits limits) {
-        long bundle = limits.bundleBytes() + BUNDLE_OVERHEAD;
-        if (limits.sessionPendingBytes() < bundle
-                || limits.clientFrameBytes() < bundle
-                || limits.pendingBytes() < 3 * bundle) {
+    /** As {@link CommandLimits#expanded}, for checked values. Throws {@link ConfigRefused}. */
+    public static SortedMap<String, String> expanded(Map<String, String> chosen, Settings present) {
+        try {
+            return CommandLimits.expanded(chosen, present);
+        } catch (IllegalArgumentException e) {
+            throw ConfigRefused.usage(String.valueOf(e.getMessage()), "");
+        }
+    }
+
+    /** The {@link #explicit} settings after {@code chosen} is set, with the limits that follow from it. */
+    public static Settings changed(Settings present, Map<String, String> chosen) {
+        TreeMap<String, String> values = new TreeMap<>(present.values());
+        values.putAll(expanded(chosen, present));
+        Settings next = explicit(Settings.of(values));
+        checkNewLimits(present, next);
+        return next;
+    }
+
+    /** Throws {@link ConfigRefused} for limits that a cluster may not be given, even if a node could start with them. */
+    public static void checkNewLimits(Settings before, Settings next) {
+        refuse(CommandLimits.violationAfter(limits(before), limits(next)));
+    }
+
+    /** Throws {@link ConfigRefused} if stored settings have the key that only stands for others. */
+    public static void checkExpanded(Map<String, String> stored, String origin) {
+        if (stored.containsKey(CommandLimits.KEY)) {
             throw ConfigRefused.usage(
-                    "limits.bundle-bytes does not fit limits.session-pending-bytes, limits.client-frame-bytes or, three"
-                            + " times, limits.pending-bytes",
-                    "a smaller bundle, or more room");
+                    CommandLimits.KEY + " has no effect in " + origin,
+                    "`concordat init --set`, `concordat config set` or a call of set, which write the limits that"
+                            + " follow from it");
+        }
+    }
+
+    /** The stored values, and the largest command that they allow. */
+    public static SortedMap<String, String> inForce(Settings agreed) {
+        TreeMap<String, String> values = new TreeMap<>(agreed.values());
+        values.put(CommandLimits.KEY, BYTES.shown(CommandLimits.largestCommand(agreed)));
+        return values;
+    }
+
+    private static void refuse(@Nullable String violation) {
+        if (violation != null) {
+            throw ConfigRefused.usage(violation, CommandLimits.KEY + " alone, from which these limits follow");
         }
     }
 }

@@ -1,8 +1,9 @@
 package io.concordat.files;
 
+import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Settings;
-import java.util.List;
+import io.concordat.config.internal.ByteSizes;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,9 +16,6 @@ import java.util.stream.Collectors;
 public final class HeapBudget {
     private static final String STATE = "limits.state-bytes";
     private static final String SHARE = "limits.state-bytes-per-client";
-    /** The groups share the first two, unless the heap has room for more. */
-    private static final List<String> OF_THE_NODE = List.of(
-            "limits.entry-cache-bytes", "limits.pending-bytes", "limits.receiving-bytes", "limits.outbound-bytes");
 
     private static final long MIB = 1 << 20;
 
@@ -42,7 +40,25 @@ public final class HeapBudget {
                         + (groups > 1 ? ", for " + groups + " groups" : "")
                         + (byGroup(agreed).isEmpty() ? "" : ", and " + GroupLimits.BY_GROUP),
                 "jvm.heap = " + (heapFor(needed) / MIB) + "MiB or more in node.toml, or as agreed settings "
-                        + (smaller.isEmpty() ? "the defaults of these limits" : smaller));
+                        + (smaller.isEmpty() ? "the defaults of these limits" : smaller)
+                        + (CommandLimits.heapInTransit(agreed) > room(heap) / 4
+                                ? ", with a lower " + CommandLimits.KEY
+                                : ""));
+    }
+
+    /**
+     * Throws {@link ConfigRefused} if {@code next} allows larger commands than the heap that this JVM really has can take.
+     * The states are left out: they may stay far below their limits, but a few commands fill the queues.
+     */
+    public static void checkJvm(Settings before, Settings next, long heap) {
+        long command = CommandLimits.largestCommand(next);
+        long needed = heapFor(CommandLimits.heapInTransit(next));
+        if (command > CommandLimits.largestCommand(before) && needed > heap) {
+            throw ConfigRefused.usage(
+                    "commands of " + ByteSizes.exact(command) + " need " + needed / MIB
+                            + "MiB of heap in addition to the state, and this JVM has " + heap / MIB + "MiB",
+                    "a higher -Xmx, or a lower " + CommandLimits.KEY);
+        }
     }
 
     /** The smallest heap that {@link #check} accepts. */
@@ -123,7 +139,7 @@ public final class HeapBudget {
     private static SortedMap<String, Long> filled(Settings agreed, int groups) {
         TreeMap<String, Long> filled = new TreeMap<>();
         filled.put(STATE, usual(agreed, groups) * ConfigKeys.bytes(agreed, STATE));
-        OF_THE_NODE.forEach(key -> filled.put(key, ConfigKeys.bytes(agreed, key)));
+        CommandLimits.OF_THE_NODE.forEach(key -> filled.put(key, ConfigKeys.bytes(agreed, key)));
         return filled;
     }
 

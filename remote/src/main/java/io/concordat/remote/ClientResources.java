@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.client.ClientSetup;
@@ -71,7 +72,12 @@ final class ClientResources {
         this.directory = known.directory();
         this.overrides = known.addresses();
         this.saved = known.history();
-        this.epochs = new KnownEpochs(saved, new Ed25519Verifier(), next -> ConfigKeys.limits(next.settings()));
+        this.epochs = new KnownEpochs(
+                saved,
+                new Ed25519Verifier(),
+                next -> CommandLimits.forClients(
+                        ConfigKeys.limits(next.settings()),
+                        next.roster().members().size()));
         this.identity = identity;
         this.replies = Protocols.named(cluster.protocol()).replies();
         TreeMap<Integer, InetSocketAddress> addresses = new TreeMap<>();
@@ -90,7 +96,8 @@ final class ClientResources {
                         identity.admin(),
                         addresses,
                         security,
-                        cluster.limits(),
+                        CommandLimits.forClients(
+                                cluster.limits(), cluster.nodes().size()),
                         ioThreads),
                 ConfigKeys::same);
         this.threads = new ClientThreads();
@@ -249,7 +256,8 @@ final class ClientResources {
                         connections,
                         threads,
                         callbacks,
-                        cluster.limits(),
+                        CommandLimits.forClients(
+                                cluster.limits(), cluster.nodes().size()),
                         ClientSetup.Timeouts.DEFAULTS,
                         replies),
                 epochs);

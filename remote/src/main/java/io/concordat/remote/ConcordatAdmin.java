@@ -8,6 +8,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Right;
+import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
@@ -404,28 +405,31 @@ public final class ConcordatAdmin implements AutoCloseable {
             }
             checked(() -> known.portable(value));
         });
-        return changeSettings(values -> values.putAll(settings));
+        return changeSettings(present -> ConfigKeys.changed(present, settings));
     }
 
     /** Gives an agreed key its default. */
     public Configuration unset(String key) {
         ConfigKey known = requireAgreed(key);
-        return ConfigKeys.OUTSIDE_SETTINGS.contains(key)
-                ? set(key, known.otherwise())
-                : changeSettings(values -> values.remove(key));
+        if (key.equals(CommandLimits.KEY)) {
+            return set(key, CommandLimits.largestCommand(Settings.NONE) + "B");
+        }
+        if (ConfigKeys.OUTSIDE_SETTINGS.contains(key)) {
+            return set(key, known.otherwise());
+        }
+        return changeSettings(present -> {
+            TreeMap<String, String> values = new TreeMap<>(present.values());
+            values.remove(key);
+            return ConfigKeys.changed(Settings.of(values), Map.of());
+        });
     }
 
-    private Configuration changeSettings(Consumer<Map<String, String>> edit) {
-        return change(next -> {
-            TreeMap<String, String> values = new TreeMap<>(next.settings().values());
-            edit.accept(values);
-            return checked(() -> {
-                Settings settings = ConfigKeys.explicit(Settings.of(values));
-                ConfigKeys.limits(settings);
-                Protocols.checkSettings(next.roster().protocol(), settings);
-                return next.withSettings(settings);
-            });
-        });
+    private Configuration changeSettings(UnaryOperator<Settings> edit) {
+        return change(next -> checked(() -> {
+            Settings settings = edit.apply(next.settings());
+            Protocols.checkSettings(next.roster().protocol(), settings);
+            return next.withSettings(settings);
+        }));
     }
 
     private static ConfigKey requireAgreed(String key) {

@@ -14,7 +14,7 @@ class ConfigKeysTest {
     void everyLimitIsAKeyWithItsOwnDefault() {
         Map<String, String> defaults = new TreeMap<>();
         for (ConfigKey key : ConfigKeys.all()) {
-            if (key.name().startsWith("limits.") && !key.name().startsWith("limits.state-")) {
+            if (key.name().startsWith("limits.") && !key.name().matches("limits.(state-.*|command-bytes)")) {
                 defaults.put(key.name(), key.otherwise());
             }
         }

@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -112,7 +111,7 @@ public final class ConfigCommand {
 
     /** With the keys that are outside [settings] in cluster.toml. */
     private static Map<String, String> agreed(ClusterFile cluster) {
-        Map<String, String> values = new TreeMap<>(cluster.settings().values());
+        Map<String, String> values = ConfigKeys.inForce(cluster.settings());
         values.put("protocol", cluster.protocol());
         values.put("services", String.join(",", cluster.group("main").services()));
         values.put(

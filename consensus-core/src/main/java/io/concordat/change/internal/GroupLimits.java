@@ -3,6 +3,7 @@ package io.concordat.change.internal;
 import io.concordat.change.Configuration;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
+import io.concordat.config.internal.ByteSizes;
 import java.math.BigInteger;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -76,7 +77,8 @@ public record GroupLimits(long state, long perClient) {
                 before.scaledTo(Math.max(1, room / Math.max(1, next.groups().size() - own) / LEAST) * LEAST);
         TreeMap<String, String> values = new TreeMap<>(next.settings().values());
         values.put(STATE, divided.state / LEAST + "MiB");
-        values.put(PER_CLIENT, divided.perClient / LEAST + "MiB");
+        // The next division starts from this value, so any rounding would add up.
+        values.put(PER_CLIENT, ByteSizes.exact(divided.perClient));
         return next.withSettings(Settings.of(values));
     }
 }

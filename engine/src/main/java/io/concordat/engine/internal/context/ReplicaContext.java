@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.context;
 
 import io.concordat.batch.GroupContext;
+import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Verifier;
@@ -91,7 +92,7 @@ public record ReplicaContext(
 
     /** How large the results in one frame may be. Beside them it holds a header. */
     public int mostReplyBytes() {
-        return limits().peerFrameBytes() - (16 << 10);
+        return CommandLimits.mostReplyBytes(limits());
     }
 
     public Verifier verifier() {

@@ -130,7 +130,7 @@ public record BundleResult(
     }
 
     public static String tooLarge(String what, int length, int mostBytes) {
-        return what + " has " + length + " bytes; at most " + mostBytes + " can be sent";
+        return what + " has " + length + " bytes; at most " + mostBytes + " can be sent (see limits.command-bytes)";
     }
 
     private BundleResult part(int first, int end, Bytes some) {

@@ -275,6 +275,12 @@ public final class Admission {
         }
         Bytes query = frame.joinedPayload();
         Connection connection = connections.computeIfAbsent(client, this::open);
+        if (query.length() > connection.share.pending.mostAtOnce()) {
+            String why = "a query of " + query.length()
+                    + " bytes never fits limits.pending-bytes; raise limits.command-bytes";
+            refuse(client, header, new ClientFrames.Refusal(ErrorCode.MALFORMED, why));
+            return;
+        }
         if (!connection.share.reads.take(1)) {
             refuse(client, header, backpressure.busy("too many reads are waiting"));
             return;

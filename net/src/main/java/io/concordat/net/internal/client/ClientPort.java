@@ -197,7 +197,8 @@ public final class ClientPort implements PortRole {
 
         of.connections++;
         keys.put(key, of);
-        ctx.pipeline().get(FrameDecoder.class).account(of.receiving.part());
+        // A connection has only one incomplete frame, so it needs no part of its own.
+        ctx.pipeline().get(FrameDecoder.class).account(of.receiving);
         ClientChannel client = new ClientChannel(this, ctx.channel(), key, theirs, of.outbound.part());
         clients.add(client);
         return client;

@@ -30,6 +30,7 @@ public final class ConfigurationChecks {
                     "a release of Concordat that has it");
         }
         ConfigKeys.check(configuration.settings().values(), ConfigKey.Scope.CLUSTER, "the agreed settings");
+        ConfigKeys.checkExpanded(configuration.settings().values(), "a stored configuration");
         for (String key : ConfigKeys.OUTSIDE_SETTINGS) {
             if (configuration.settings().values().containsKey(key)) {
                 throw ConfigRefused.usage(key + " has no effect among the settings", "a change of the " + key);

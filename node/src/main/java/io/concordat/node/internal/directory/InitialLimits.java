@@ -1,8 +1,11 @@
 package io.concordat.node.internal.directory;
 
+import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EtcdQuota;
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.config.internal.ByteSizes;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.HeapBudget;
@@ -17,11 +20,8 @@ import java.util.TreeMap;
  */
 public final class InitialLimits {
     private static final String CHANGES = "changes.kept-bytes";
-    /** The bundle has room for the header of a command, such as the name of its service. */
-    private static final Map<String, String> LARGE_COMMANDS = Map.of(
-            "limits.bundle-bytes", "1540KiB",
-            "limits.client-frame-bytes", "2MiB",
-            "limits.session-pending-bytes", "2MiB");
+    private static final Map<String, String> LARGE_COMMANDS =
+            CommandLimits.expanded(Map.of(CommandLimits.KEY, "1536KiB"), Settings.NONE);
 
     private static final long QUEUE_OF_LARGE_COMMANDS = 12 << 20;
 
@@ -38,7 +38,7 @@ public final class InitialLimits {
     /** Throws {@link io.concordat.files.ConfigRefused} if the chosen limits do not fit the heap. */
     public static void addToCluster(SortedMap<String, String> agreed, int groups, Settings own) {
         // All remote clients share one key. A quarter of limits.connections stays for the other keys.
-        long shared = 3L * ConfigKeys.limits(Settings.of(agreed)).connections() / 4;
+        long shared = 3L * Long.parseLong(ConfigKeys.text(Settings.of(agreed), "limits.connections")) / 4;
         agreed.putIfAbsent("limits.connections-per-client", Long.toString(shared));
         // They all connect at once after a change of leader, and must not evict each other while they wait.
         agreed.putIfAbsent("limits.half-open-connections", "768");
@@ -46,8 +46,12 @@ public final class InitialLimits {
         // Only the groups beside main keep changes.
         long changes = groups > 1 ? Math.min(ConfigKeys.bytes(own, CHANGES), heap / 2) : 0;
         Set<String> chosen = Set.copyOf(agreed.keySet());
-        agreed.putAll(HeapBudget.fitting(agreed, groups, heap - changes));
+        fit(agreed, groups, heap - changes);
+        if (chosen.contains(CommandLimits.KEY)) {
+            requireRoomForCommand(agreed, chosen, groups, heap);
+        }
         HeapBudget.check(Settings.of(agreed), groups, heap);
+        ConfigKeys.checkNewLimits(Settings.NONE, Settings.of(agreed));
         allowLargeCommands(agreed);
         if (chosen.contains(EtcdQuota.KEY)) {
             SortedMap<String, String> raised = new TreeMap<>(agreed);
@@ -58,6 +62,38 @@ public final class InitialLimits {
                 agreed.putAll(raised);
             }
         }
+    }
+
+    /** Lowers the limits that were not chosen until they fit the heap, but not below what the largest command needs. */
+    private static void fit(SortedMap<String, String> agreed, int groups, long heap) {
+        SortedMap<String, String> fixed = ConfigKeys.expanded(agreed, Settings.NONE);
+        SortedMap<String, String> lowered;
+        do {
+            agreed.clear();
+            agreed.putAll(fixed);
+            lowered = HeapBudget.fitting(agreed, groups, heap);
+            fixed = ConfigKeys.expanded(agreed, Settings.of(lowered));
+        } while (!fixed.equals(agreed));
+        agreed.putAll(lowered);
+    }
+
+    /** The queues must not take so much of the heap that no client could store one command. */
+    private static void requireRoomForCommand(
+            SortedMap<String, String> agreed, Set<String> chosen, int groups, long heap) {
+        Settings fitted = Settings.of(agreed);
+        long command = CommandLimits.largestCommand(fitted);
+        if (chosen.contains(GroupLimits.STATE)
+                || !agreed.containsKey(GroupLimits.STATE)
+                || GroupLimits.usual(fitted).state() > 2 * command) {
+            return;
+        }
+        SortedMap<String, String> whole = new TreeMap<>(agreed);
+        whole.remove(GroupLimits.STATE);
+        long needed = HeapBudget.needed(Settings.of(whole), groups) + 2 * ConfigKeys.bytes(Settings.NONE, CHANGES);
+        throw ConfigRefused.usage(
+                "jvm.heap = " + ByteSizes.exact(heap) + " has no room to pass on and store commands of "
+                        + ByteSizes.exact(command),
+                "jvm.heap = " + ByteSizes.exact(needed) + ", or a lower " + CommandLimits.KEY);
     }
 
     /** After {@link #addToCluster}: throws {@link ConfigRefused} if a chosen quota could not be given its limits. */

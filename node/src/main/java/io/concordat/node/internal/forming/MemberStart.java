@@ -78,7 +78,7 @@ public record MemberStart(
         ClusterFile now = epochs.known().configuration() == null
                 ? epochs.file()
                 : epochs.first().at(epochs.known().configuration());
-        SortedMap<String, String> present = new TreeMap<>(now.settings().values());
+        SortedMap<String, String> present = ConfigKeys.inForce(now.settings());
         present.put("protocol", now.protocol());
         List<String> ignored = plan.agreed().keySet().stream()
                 .filter(key -> present.containsKey(key) || !ConfigKeys.OUTSIDE_SETTINGS.contains(key))

@@ -1,8 +1,10 @@
 package io.concordat.node.internal.local;
 
+import io.concordat.change.internal.CommandLimits;
 import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKeys;
+import io.concordat.files.HeapBudget;
 import io.concordat.transport.InProcessNetwork;
 
 /**
@@ -12,7 +14,15 @@ import io.concordat.transport.InProcessNetwork;
  * @param settings all that the program has set
  */
 public record LocalSetup(LocalCluster cluster, ClusterFile first, Settings settings, InProcessNetwork network) {
-    public static LocalSetup of(LocalCluster cluster, String protocol, Settings settings) {
+    public static LocalSetup of(LocalCluster cluster, String protocol, Settings chosen) {
+        // A group of one gets its settings at each start. Those of an older program must mean what they meant before.
+        Settings settings = chosen;
+        String command = chosen.values().get(CommandLimits.KEY);
+        if (command != null) {
+            ConfigKeys.named(CommandLimits.KEY).check(command);
+            settings = Settings.of(ConfigKeys.expanded(chosen.values(), Settings.NONE));
+            HeapBudget.checkJvm(Settings.NONE, settings, Runtime.getRuntime().maxMemory());
+        }
         return new LocalSetup(
                 cluster,
                 cluster.file(protocol, settings),

@@ -107,7 +107,7 @@ public final class SingleMemberPorts {
     private static void requireInForce(Path home, Map<String, String> agreed) {
         ClusterFile file = ClusterFile.read(home.resolve(ClusterFile.NAME));
         Configuration newest = EpochFiles.history(home, file).configuration();
-        Settings present = newest == null ? file.settings() : newest.settings();
+        Settings present = Settings.of(ConfigKeys.inForce(newest == null ? file.settings() : newest.settings()));
         agreed.forEach((name, value) -> {
             if (!ConfigKeys.same(name, value, present.values().get(name))) {
                 throw new ConfigRefused(

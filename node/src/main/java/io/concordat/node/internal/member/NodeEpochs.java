@@ -23,6 +23,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
+import io.concordat.files.HeapBudget;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.IneffectiveSettings;
@@ -218,7 +219,10 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
             if (next.groups().stream().anyMatch(group -> group.services().contains("etcd"))) {
                 IneffectiveSettings.refuseNew(newest().settings(), next.settings());
             }
+            ConfigKeys.checkNewLimits(newest().settings(), next.settings());
             checkHere(next);
+            HeapBudget.checkJvm(
+                    newest().settings(), next.settings(), Runtime.getRuntime().maxMemory());
         } catch (ConfigRefused e) {
             throw HostedNode.refused(e);
         }
