@@ -40,6 +40,7 @@ public final class CommandLimits {
     private static final int TIMES_PENDING = 3;
 
     private static final long MIB = 1 << 20;
+    private static final long BYTES_PER_TIMEOUT = 4 * MIB;
     private static final long HIGHEST = 1 << 30;
     private static final Limits USUAL = Limits.DEFAULTS;
 
@@ -164,6 +165,14 @@ public final class CommandLimits {
             bundle = Math.min(bundle, agreed.peerFrameBytes() - 4 * AROUND_A_BUNDLE);
         }
         return agreed.with(Map.of("clientFrameBytes", frame, "bundleBytes", bundle));
+    }
+
+    /**
+     * How many times its usual length a timeout lasts while so many bytes are under way. Sending them again too early
+     * would only delay the first copy.
+     */
+    public static long timeoutFactor(long bytes) {
+        return 1 + bytes / BYTES_PER_TIMEOUT;
     }
 
     /** The most bytes of results that one frame can take to a client. */

@@ -1,5 +1,6 @@
 package io.concordat.client.internal.reads;
 
+import io.concordat.change.internal.CommandLimits;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.link.Backoff;
@@ -199,7 +200,8 @@ public final class IdempotentRequests {
         if (to != null) {
             orderedInFlight += isOrdered(call) ? 1 : 0;
             call.asked = to;
-            call.giveUpAt = context.now() + context.setup.timeouts().attempt();
+            call.giveUpAt = context.now()
+                    + context.setup.timeouts().attempt() * CommandLimits.timeoutFactor(call.frame.length());
             to.send(call.frame);
             if (call.node == 0) {
                 wakeUp.by(call.giveUpAt);

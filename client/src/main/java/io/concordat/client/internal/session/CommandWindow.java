@@ -63,8 +63,8 @@ final class CommandWindow {
     static Outcome tooLong(Bytes command, Limits limits) {
         return new Outcome.Refused(
                 ErrorCode.MALFORMED.name(),
-                "a command of " + command.length() + " bytes does not fit a bundle; limits.bundle-bytes is "
-                        + limits.bundleBytes());
+                "a command of " + command.length() + " bytes does not fit a bundle; limits.bundle-bytes allows "
+                        + limits.bundleBytes() + ". Raise limits.command-bytes");
     }
 
     /** The limits of a new epoch. */

@@ -4,6 +4,7 @@ import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.CommandLimits;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
@@ -362,7 +363,8 @@ public final class SessionCore {
             Bundle bundle = next.unanswered() != null ? next.unanswered() : sign(next);
             int bytes = bundle.encoded().length();
             bytesInFlight += bytes;
-            long giveUpAt = giveUpAt() + router.routing().patience(bytesInFlight);
+            long giveUpAt =
+                    context.now() + attemptOfBundles() + router.routing().patience(bytesInFlight);
             inFlight.add(new SentBundle(leader, bundle, context.now(), giveUpAt, false));
             flow.sent(bytes);
             pipeline.sent(context.now());
@@ -383,6 +385,10 @@ public final class SessionCore {
 
     private Frame frame(Bundle bundle, long deadline) {
         return Messages.bundle(context.setup.group(), bundle, context.timeoutMillis(deadline));
+    }
+
+    private long attemptOfBundles() {
+        return context.setup.timeouts().attempt() * CommandLimits.timeoutFactor(bytesInFlight);
     }
 
     private long giveUpAt() {
@@ -577,7 +583,7 @@ public final class SessionCore {
                 .forEach(this::giveUp);
         overdue.removeIf(sent -> sent.connection() == connection);
         // A member that has restarted holds no bundle.
-        inFlight.replaceAll(sent -> sent.awaitedAtMost(context.setup.timeouts().attempt()));
+        inFlight.replaceAll(sent -> sent.awaitedAtMost(attemptOfBundles()));
         control.connectionLost(connection);
         identify();
         pump();

@@ -141,6 +141,9 @@ public final class CatchUpServer {
                             .forEach(record -> certificates.put(record.key().index(), record.payload()));
                 }
                 for (LogEntry entry : parts.log.read(after + 1, to, bytes)) {
+                    if (entry.size() > context.limits().peerFrameBytes()) {
+                        break; // an earlier epoch had higher limits; no frame holds it now, so a snapshot is offered
+                    }
                     if (!certified || certificates.containsKey(entry.index())) {
                         found.add(new EpochMessage.ProvedEntry(
                                 entry, certificates.getOrDefault(entry.index(), Bytes.EMPTY)));

@@ -2,6 +2,7 @@ package io.concordat.net.internal.client;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.CommandLimits;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.WireCounters;
@@ -278,8 +279,17 @@ public final class ClientPort implements PortRole {
         void dismiss(RejectReason refusal) {
             closing = true;
             channel.eventLoop().execute(() -> {
-                Endpoint.write(channel, refusal.toFrame());
-                close(refusal.message());
+                // A large reply that has begun may end. Otherwise a client that asks for two would never get one.
+                long seconds = LINGER_SECONDS
+                        * CommandLimits.timeoutFactor(port.endpoint.limits().bundleBytes());
+                Future<?> late =
+                        channel.eventLoop().schedule(() -> close(refusal.message()), seconds, TimeUnit.SECONDS);
+                outbound.betweenFrames(() -> {
+                    if (late.cancel(false)) {
+                        Endpoint.write(channel, refusal.toFrame());
+                        close(refusal.message());
+                    }
+                });
             });
         }
 
@@ -290,7 +300,7 @@ public final class ClientPort implements PortRole {
         private void refuseFrame() {
             closing = true;
             counters.noRoom.increment();
-            Endpoint.write(channel, NO_ROOM_FOR_REQUEST.toFrame());
+            outbound.betweenFrames(() -> Endpoint.write(channel, NO_ROOM_FOR_REQUEST.toFrame()));
             Future<?> unused = channel.eventLoop()
                     .schedule(() -> close(NO_ROOM_FOR_REQUEST.message()), LINGER_SECONDS, TimeUnit.SECONDS);
         }

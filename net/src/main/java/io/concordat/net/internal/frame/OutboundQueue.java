@@ -6,11 +6,13 @@ import io.concordat.transport.Frame;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Frames that wait to be sent through one connection, bounded in bytes until the socket has taken them. However many
@@ -23,6 +25,12 @@ public final class OutboundQueue {
     /** Handed to the socket before asking whether it takes more. */
     private static final int AT_ONCE = 256 << 10;
 
+    /**
+     * Of a longer frame, only so much is handed over in one turn of the event loop. Encrypting all of it would hold up
+     * the heartbeats of other connections, and take as much memory again.
+     */
+    private static final int SLICE = 1 << 20;
+
     private static final long NOTHING = Long.MIN_VALUE;
 
     private final Channel channel;
@@ -32,7 +40,12 @@ public final class OutboundQueue {
     private final Queue<Frame> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final FrameEncoder encoder;
-    private @Nullable ByteBuf newest;
+    /** The rest of the frames that are being handed to the socket; the event loop's. */
+    private final Queue<ByteBuf> encoded = new ArrayDeque<>();
+    /** What these frames have taken from the budget. */
+    private long encodedBytes;
+
+    private final Queue<Runnable> betweenFrames = new ArrayDeque<>();
     /** Drains that the socket has not taken; the event loop's. */
     private int drains;
 
@@ -55,7 +68,7 @@ public final class OutboundQueue {
         this.bound = bound;
         this.held = held;
         this.always = always;
-        this.encoder = new FrameEncoder(channel.alloc(), this::write);
+        this.encoder = new FrameEncoder(channel.alloc(), encoded::add);
         channel.closeFuture().addListener(closed -> drain());
     }
 
@@ -72,6 +85,15 @@ public final class OutboundQueue {
             channel.eventLoop().execute(this::drain);
         }
         return true;
+    }
+
+    /** Runs {@code task} as soon as it can write to the channel without splitting a frame. On the event loop. */
+    public void betweenFrames(Runnable task) {
+        if (encoded.isEmpty()) {
+            task.run();
+        } else {
+            betweenFrames.add(task);
+        }
     }
 
     /** For how many nanoseconds the socket has taken none of the waiting bytes; 0 when none wait. Any thread. */
@@ -93,47 +115,71 @@ public final class OutboundQueue {
         }
     }
 
-    /** Returns whether there may be more. */
+    /** Returns whether more may follow in this turn. */
     private boolean drainSome() {
-        long taken = 0;
-        Frame frame = null;
-        while (taken < AT_ONCE && (frame = waiting.poll()) != null) {
-            taken += frame.length() + OBJECT_BYTES;
+        if (encoded.isEmpty()) {
+            encodeSome();
+        }
+        if (!channel.isActive()) {
+            encoded.forEach(ByteBuf::release);
+            encoded.clear();
+        }
+        if (encoded.isEmpty()) {
+            held.giveBack(encodedBytes);
+            encodedBytes = 0;
+        } else {
+            writeSlice();
+        }
+        while (encoded.isEmpty() && !betweenFrames.isEmpty()) {
+            betweenFrames.remove().run();
+        }
+        return encoded.isEmpty() && !waiting.isEmpty();
+    }
+
+    private void encodeSome() {
+        Frame frame;
+        while (encodedBytes < AT_ONCE && (frame = waiting.poll()) != null) {
+            encodedBytes += frame.length() + OBJECT_BYTES;
             if (channel.isActive()) {
                 encoder.add(frame);
             }
         }
         encoder.finish();
-        ByteBuf last = newest;
-        newest = null;
-        if (last == null) {
-            held.giveBack(taken);
-            return frame != null;
+    }
+
+    private void writeSlice() {
+        ByteBuf last = next(SLICE);
+        int room = SLICE - last.readableBytes();
+        while (room > 0 && !encoded.isEmpty()) {
+            ByteBuf before = last;
+            last = next(room);
+            room -= last.readableBytes();
+            channel.write(before, channel.voidPromise());
         }
-        long leaving = taken;
+        // A frame stays in the heap until its last slice has left.
+        long leaving = encoded.isEmpty() ? encodedBytes : 0;
+        encodedBytes -= leaving;
         if (drains++ == 0) {
             leavingSince = System.nanoTime();
         }
         ChannelFuture written = channel.writeAndFlush(last);
         written.addListener(done -> left(leaving));
-        return frame != null;
+    }
+
+    private ByteBuf next(int most) {
+        return encoded.element().readableBytes() > most ? encoded.element().readRetainedSlice(most) : encoded.remove();
     }
 
     private void left(long bytes) {
         held.giveBack(bytes);
         drains--;
         leavingSince = drains == 0 ? NOTHING : System.nanoTime();
-        if (!waiting.isEmpty() && !scheduled.getAndSet(true)) {
+        if (!encoded.isEmpty() && !scheduled.getAndSet(true)) {
+            // Unlike a plain task, a scheduled one lets the event loop read its sockets first.
+            Future<?> unused = channel.eventLoop().schedule(this::drain, 0, TimeUnit.NANOSECONDS);
+        } else if (!waiting.isEmpty() && !scheduled.getAndSet(true)) {
             // Later, because these bytes still count against the channel while it reports that they have left.
             channel.eventLoop().execute(this::drain);
         }
-    }
-
-    /** Keeps the newest buffer back, so that the drain's last write is the one whose completion is listened to. */
-    private void write(ByteBuf buffer) {
-        if (newest != null) {
-            channel.write(newest, channel.voidPromise());
-        }
-        newest = buffer;
     }
 }
