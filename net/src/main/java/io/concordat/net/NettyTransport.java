@@ -289,7 +289,7 @@ public final class NettyTransport implements Transport {
         if (possible < endpoint.limits().connections()) {
             LOG.warn(
                     "node {}: the limit on open files leaves room for {} client connections, but limits.connections is"
-                            + " {}. Raise that limit (ulimit -n) to four times the connections that the node should accept.",
+                            + " {}. Raise that limit (ulimit -n) to four times the expected connections.",
                     config.self(),
                     possible,
                     endpoint.limits().connections());

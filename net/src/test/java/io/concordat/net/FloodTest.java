@@ -49,7 +49,7 @@ class FloodTest {
     void framesBegunAndNotEndedAreBoundedOverAllConnections() throws Exception {
         try (TestCluster cluster = new TestCluster(false, 1)) {
             NettyTransport transport = started(cluster, limits(2 << 20, 64 << 20, 1_000));
-            // One alone may hold a third: it counts for the connection, for its key, and for all.
+            // One alone may hold a half: it counts for its key, and for all.
             byte[] begun = wire(Frame.of(Frame.Kind.BUNDLE, 0, Bytes.EMPTY, Bytes.wrap(new byte[600 << 10])));
             for (int i = 0; i < 8; i++) {
                 Socket socket = client(cluster, transport);
@@ -75,6 +75,7 @@ class FloodTest {
             byte[] large = wire(Frame.of(Frame.Kind.BUNDLE, 0, Bytes.EMPTY, Bytes.wrap(new byte[900 << 10])));
             PortBudget.Account other = transport.budget().open();
             assertThat(other.take(Use.SMALL_CALLS, 14 << 20)).isTrue();
+            assertThat(other.take(Use.CONNECTIONS, 1 << 20)).isTrue();
             Socket refused = client(cluster, transport);
             say(refused, "a small request passes");
             refused.getOutputStream().write(large);
@@ -84,6 +85,7 @@ class FloodTest {
                     .contains("BUSY", "no room for a request of this size");
 
             other.give(Use.SMALL_CALLS, 14 << 20);
+            other.give(Use.CONNECTIONS, 1 << 20);
             Socket admitted = client(cluster, transport);
             admitted.getOutputStream().write(large, 0, large.length - 1);
             TestCluster.await(() -> transport.clientBytes() >= 900 << 10);

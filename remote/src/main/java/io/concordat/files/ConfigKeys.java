@@ -431,7 +431,7 @@ public final class ConfigKeys {
         return next;
     }
 
-    /** Throws {@link ConfigRefused} for limits that a cluster may not be given, even if a node could start with them. */
+    /** Throws {@link ConfigRefused} for limits that a cluster may keep, but may not be given. */
     public static void checkNewLimits(Settings before, Settings next) {
         refuse(CommandLimits.violationAfter(limits(before), limits(next)));
     }

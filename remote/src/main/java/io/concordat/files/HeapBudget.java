@@ -47,7 +47,7 @@ public final class HeapBudget {
     }
 
     /**
-     * Throws {@link ConfigRefused} if {@code next} allows larger commands than the heap that this JVM really has can take.
+     * Throws {@link ConfigRefused} if {@code next} allows larger commands than the real heap of this JVM can take.
      * The states are left out: they may stay far below their limits, but a few commands fill the queues.
      */
     public static void checkJvm(Settings before, Settings next, long heap) {

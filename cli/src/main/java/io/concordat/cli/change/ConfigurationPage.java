@@ -24,6 +24,7 @@ final class ConfigurationPage {
             "services",
             "groups",
             "jvm.heap",
+            "limits.command-bytes",
             "limits.state-bytes",
             "limits.state-bytes-per-client",
             "raft.election-timeout",

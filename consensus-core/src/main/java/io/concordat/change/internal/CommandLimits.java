@@ -20,7 +20,7 @@ public final class CommandLimits {
     public static final String KEY = "limits.command-bytes";
     public static final String BUNDLE = "limits.bundle-bytes";
 
-    /** The limits that a node's heap must have room for. The groups share the first two, unless it has room for more. */
+    /** The limits that a node's heap must have room for. The groups share the first two, unless it has more room. */
     public static final List<String> OF_THE_NODE = List.of(
             "limits.entry-cache-bytes", "limits.pending-bytes", "limits.receiving-bytes", "limits.outbound-bytes");
 
@@ -135,7 +135,7 @@ public final class CommandLimits {
     }
 
     /**
-     * Why the largest bundle could never be received, or null. Releases up to 0.4 accepted such limits, so a cluster may
+     * Why the largest bundle could never be received, or null. Release 0.4 accepted such limits, so a cluster may
      * keep those that it had {@code before}. Its clients use {@link #forClients}.
      */
     public static @Nullable String violationAfter(Limits before, Limits next) {

@@ -1,6 +1,7 @@
 package io.concordat.net.internal.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.runtime.Budget;
@@ -9,6 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.channels.ClosedChannelException;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -53,7 +55,7 @@ class OutboundQueueTest {
         assertThat(written).isFalse();
         assertThat(held.taken()).isGreaterThan(3 << 20);
 
-        channel.finishAndReleaseAll();
+        assertThatThrownBy(channel::finishAndReleaseAll).isInstanceOf(ClosedChannelException.class);
 
         assertThat(held.taken()).isZero();
     }

@@ -37,8 +37,9 @@ public final class InitialLimits {
 
     /** Throws {@link io.concordat.files.ConfigRefused} if the chosen limits do not fit the heap. */
     public static void addToCluster(SortedMap<String, String> agreed, int groups, Settings own) {
+        Limits given = ConfigKeys.limits(Settings.of(ConfigKeys.expanded(agreed, Settings.NONE)));
         // All remote clients share one key. A quarter of limits.connections stays for the other keys.
-        long shared = 3L * Long.parseLong(ConfigKeys.text(Settings.of(agreed), "limits.connections")) / 4;
+        long shared = 3L * given.connections() / 4;
         agreed.putIfAbsent("limits.connections-per-client", Long.toString(shared));
         // They all connect at once after a change of leader, and must not evict each other while they wait.
         agreed.putIfAbsent("limits.half-open-connections", "768");
