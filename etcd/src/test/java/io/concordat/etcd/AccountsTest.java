@@ -81,10 +81,10 @@ class AccountsTest {
     @Test
     void anImportedRoleKeepsTwoPermissionsForOneRange() {
         new StoreBuilder(state, 1 << 20, ByteString.copyFrom(new byte[Accounts.SECRET_BYTES]))
-                .role(
-                        Texts.parse(
-                                StoredRole.getDefaultInstance(),
-                                "name: 'both' permissions { permType: READ key: 'k' } permissions { permType: WRITE key: 'k' }"));
+                .role(Texts.parse(
+                        StoredRole.getDefaultInstance(),
+                        "name: 'both' permissions { permType: READ key: 'k' }"
+                                + " permissions { permType: WRITE key: 'k' }"));
         open();
         enable();
         changes("grant_role { user: 'u' role: 'both' }");

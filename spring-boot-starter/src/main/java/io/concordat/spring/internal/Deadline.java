@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** The time that one call of an adapter has for all its steps and attempts. An interrupt does not end its waits. */
+/** The time for which one call of an adapter keeps trying. An interrupt does not end its waits. */
 final class Deadline {
     private static final Duration PAUSE = Duration.ofMillis(100);
 

@@ -53,15 +53,20 @@ public final class FixedLeases {
 
     /** Empty if the lock is held, also by this thread. */
     public Optional<Lease> tryAcquire(String name, Duration time) {
+        if (!(group.get() instanceof ClientGroup ours)) {
+            throw new IllegalArgumentException("locks need sessions, which " + group.get() + " does not offer");
+        }
+        requireWithin(ours.client().longestSession(), time);
         Deadline deadline = new Deadline(TIMEOUT);
-        return deadline.keepTrying(() -> tryAcquire(sessionFor(time, deadline), Bytes.utf8(name), time, deadline));
+        return deadline.keepTrying(() -> tryAcquire(sessionFor(ours.client(), time, deadline), Bytes.utf8(name), time));
     }
 
-    private Optional<Lease> tryAcquire(ClientSession session, Bytes name, Duration time, Deadline deadline) {
+    private Optional<Lease> tryAcquire(ClientSession session, Bytes name, Duration time) {
         long number = acquisitions.incrementAndGet();
         LockOwner owner = LockOwner.self("job-" + number);
         LockCommand acquire = new LockCommand.Acquire(name, owner, LockNeed.EXCLUSIVE, nanos(time), 0, number);
-        Outcome outcome = send(session, acquire, deadline.remaining()).join();
+        // It gets the whole timeout, because a process that has just started may need seconds for its session.
+        Outcome outcome = send(session, acquire, TIMEOUT).join();
         if (outcome instanceof Outcome.Unknown) {
             // Otherwise a grant that nobody uses would block the job for the whole lease.
             var unused = send(session, new LockCommand.Abandon(name, owner, number), session.timeToLive());
@@ -152,15 +157,12 @@ public final class FixedLeases {
     }
 
     /** A session that lasts at least as long as the lease. One that is replaced stays open for its own locks. */
-    private ClientSession sessionFor(Duration lease, Deadline deadline) {
-        if (!(group.get() instanceof ClientGroup ours)) {
-            throw new IllegalArgumentException("locks need sessions, which " + group.get() + " does not offer");
-        }
-        requireWithin(ours.client().longestSession(), lease);
-        ClientSession session = deadline.await(shared(ours.client(), lease, deadline));
+    private ClientSession sessionFor(ClusterClient cluster, Duration lease, Deadline deadline) {
+
+        ClientSession session = deadline.await(shared(cluster, lease, deadline));
         if (!suits(session, lease)) {
             // Another caller has opened it for a shorter lease.
-            session = deadline.await(open(ours.client(), lease, deadline));
+            session = deadline.await(open(cluster, lease, deadline));
         }
         requireWithin(session.timeToLive(), lease);
         return session;

@@ -49,8 +49,8 @@ public final class EtcdException extends RuntimeException {
     }
 
     /**
-     * This error for a call that was admitted earlier and still runs. If only its login is outdated, as after {@code auth
-     * enable}, the failure is passing: the client connects again, logs in and resumes.
+     * This error for a call that was admitted earlier and still runs. If only its login is outdated, as after
+     * {@code auth enable}, the failure is passing: the client connects again, logs in and resumes.
      */
     public EtcdException inRunningCall() {
         return code == EtcdError.USER_EMPTY.code() || code == EtcdError.INVALID_TOKEN.code()
