@@ -15,13 +15,11 @@ import io.concordat.files.HeapBudget;
 import io.concordat.files.HostAddress;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
-import io.concordat.net.SecretFile;
 import io.concordat.node.internal.directory.EpochFiles;
-import io.concordat.storage.DurableFiles;
+import io.concordat.node.internal.directory.NewHome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -68,40 +66,26 @@ public final class SingleMemberPorts {
         ClusterFile first = local.first();
         Ed25519Key key = cluster.key(SingleMemberFile.MEMBER);
         NodeEntry self = new NodeEntry(SingleMemberFile.MEMBER, at.host(), at.port(), at.port() + 1, key.publicKey());
-        secret(home.resolve(NodeFile.KEY_FILE), key.pem());
-        secret(home.resolve(ClientFile.NAME), new ClientFile(Ed25519Key.ofSeed(cluster.clientSeed()), false).write());
-        secret(home.resolve(ClientFile.ADMIN), new ClientFile(Ed25519Key.ofSeed(cluster.adminSeed()), true).write());
-        replace(
-                home.resolve(ClusterFile.NAME),
-                new ClusterFile(
-                                first.id(),
-                                first.protocol(),
-                                List.of(self),
-                                first.clients(),
-                                first.admins(),
-                                first.groups(),
-                                first.settings())
-                        .withRevision(first.revision())
-                        .write());
+        ClusterFile withPorts = new ClusterFile(
+                        first.id(),
+                        first.protocol(),
+                        List.of(self),
+                        first.clients(),
+                        first.admins(),
+                        first.groups(),
+                        first.settings())
+                .withRevision(first.revision());
         // The limits stay, because the logs were executed under them.
         long heap = HeapBudget.needed(first.settings(), first.groups().size());
         Map<String, String> own = heap > ConfigKeys.bytes(Settings.NONE, "jvm.heap")
                 ? Map.of("jvm.heap", (heap >> 20) + "MiB")
                 : Map.of();
-        replace(home.resolve(NodeFile.NAME), new NodeFile(SingleMemberFile.MEMBER, Settings.of(own)).write());
-    }
-
-    private static void secret(Path file, String text) throws IOException {
-        Files.deleteIfExists(file);
-        SecretFile.create(file, text);
-    }
-
-    private static void replace(Path file, String text) throws IOException {
-        Path partial = file.resolveSibling(file.getFileName() + ".part");
-        Files.writeString(partial, text);
-        DurableFiles.sync(partial);
-        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        DurableFiles.sync(file.resolveSibling("."));
+        new NewHome(home, withPorts)
+                .secret(NodeFile.KEY_FILE, key.pem())
+                .secret(ClientFile.NAME, new ClientFile(Ed25519Key.ofSeed(cluster.clientSeed()), false).write())
+                .secret(ClientFile.ADMIN, new ClientFile(Ed25519Key.ofSeed(cluster.adminSeed()), true).write())
+                .nodeFile(new NodeFile(SingleMemberFile.MEMBER, Settings.of(own)).write())
+                .write();
     }
 
     private static void requireInForce(Path home, Map<String, String> agreed) {
