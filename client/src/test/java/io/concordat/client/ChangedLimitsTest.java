@@ -117,6 +117,21 @@ class ChangedLimitsTest {
     }
 
     @Test
+    void aCommandAboveAllKnownLimitsIsJudgedByTheNewestAndHoldsUpNoOther() {
+        ChangingNodes nodes = new ChangingNodes("raft", 1);
+        ClientSession session = open(nodes, ofMinutes(1));
+        nodes.handOver(next -> next.withSetting("limits.bundle-bytes", "512KiB"));
+
+        CompletableFuture<Outcome> huge = session.submit(Bytes.wrap(new byte[32 << 20]), LONG);
+        CompletableFuture<Outcome> small = submit(session, "c");
+        nodes.run(SOON);
+
+        assertRefused(huge, "MALFORMED");
+        assertThat(huge.join()).asString().contains("524288", "limits.command-bytes");
+        assertThat(small).isCompletedWithValue(reply("c!"));
+    }
+
+    @Test
     void anAnswerThatIsTooLongFailsOnlyIfNoLaterEpochAllowsIt() {
         ChangingNodes nodes = new ChangingNodes("raft", 1);
         ClusterClient client = nodes.client();

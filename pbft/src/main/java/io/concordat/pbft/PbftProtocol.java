@@ -142,6 +142,7 @@ public final class PbftProtocol implements Protocol {
                         primary,
                         changer.newViewDue() ? Awaited.NEW_VIEW : ofView,
                         round,
+                        round == 0 ? 0 : requests.roundBytes(),
                         standing(),
                         idle && core.view.active(),
                         contact.heardAt(primary),

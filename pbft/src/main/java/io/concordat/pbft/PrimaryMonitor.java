@@ -1,5 +1,6 @@
 package io.concordat.pbft;
 
+import io.concordat.change.internal.CommandLimits;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>The clock</b> is the member's own. It advances by at most 10 ms per tick, and stands while the member could not
  * see a proposal through. So a paused, cold or crowded member is patient by itself. A Byzantine primary can keep
- * members busy, so the clock never runs below 1/16 of real time.
+ * members busy, so the clock never runs below 1/16 of real time. It also runs slower during a round of many
+ * megabytes, whose proposal takes long to arrive.
  *
  * <p><b>The patience</b> is the length of the timer. It is T at first and at least 2 T in a new view. It doubles with
  * each view that used up half of it, and halves after 5 T without suspicion. No timer lasts longer than {@link
@@ -69,6 +71,7 @@ final class PrimaryMonitor {
      * What a member sees at one tick.
      *
      * @param round the number of the current round of requests
+     * @param roundBytes the size of these requests
      * @param idle whether requests are watched, while no slot is in flight and none was decided since the last tick
      * @param heardAt when the last message of the primary arrived
      * @param fault what disqualifies the primary without any wait, as the rest of a sentence; null for nothing
@@ -78,6 +81,7 @@ final class PrimaryMonitor {
             int primary,
             Awaited awaited,
             long round,
+            long roundBytes,
             Standing standing,
             boolean idle,
             long heardAt,
@@ -164,7 +168,9 @@ final class PrimaryMonitor {
     }
 
     private static long ticked(long elapsed, Observation seen) {
-        return seen.standing() == Standing.CURRENT ? Math.min(elapsed, TICK_NANOS) : 0;
+        return seen.standing() == Standing.CURRENT
+                ? Math.min(elapsed, TICK_NANOS) / CommandLimits.timeoutFactor(seen.roundBytes())
+                : 0;
     }
 
     private static long counted(long elapsed, Observation seen) {

@@ -18,6 +18,7 @@ class PrimaryMonitorTest {
     private long now = -5_000;
     private long view;
     private long round;
+    private long roundBytes;
     private long tickMillis = 10;
     private Standing standing = Standing.CURRENT;
     private boolean idle;
@@ -37,6 +38,15 @@ class PrimaryMonitorTest {
             waits.add(untilSuspicion());
         }
         assertThat(waits).containsExactly(2_000L, 4_000L, 8_000L, 16_000L, 32_000L, 32_000L, 32_000L);
+    }
+
+    @Test
+    void aLargeRoundGetsMoreTimeButNoMoreThanSixteenTimeouts() {
+        roundBytes = 16 << 20;
+        assertThat(untilSuspicion()).isEqualTo(10_000);
+        round++;
+        roundBytes = 1 << 30;
+        assertThat(untilSuspicion()).isEqualTo(32_000);
     }
 
     @Test
@@ -166,6 +176,7 @@ class PrimaryMonitorTest {
     private @Nullable String tick(Awaited awaited) {
         now += tickMillis;
         return monitor.tick(
-                now * MILLI, new Observation(view, 1, awaited, round, standing, idle, silent ? 0 : now, null));
+                now * MILLI,
+                new Observation(view, 1, awaited, round, roundBytes, standing, idle, silent ? 0 : now, null));
     }
 }

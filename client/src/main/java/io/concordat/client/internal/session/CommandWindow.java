@@ -9,6 +9,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -86,9 +87,14 @@ final class CommandWindow {
     /** Refuses the waiting commands that fit no bundle, and returns them. */
     List<PendingCommand> refuseTooLong() {
         List<PendingCommand> decided = new ArrayList<>();
-        queue.stream()
-                .filter(command -> !fits(command.bytes, limits))
-                .forEach(command -> command.decide(tooLong(command.bytes, limits), decided));
+        for (Iterator<PendingCommand> all = queue.iterator(); all.hasNext(); ) {
+            PendingCommand command = all.next();
+            if (!fits(command.bytes, limits)) {
+                all.remove();
+                release(command);
+                command.decide(tooLong(command.bytes, limits), decided);
+            }
+        }
         return decided;
     }
 

@@ -62,6 +62,12 @@ public final class SessionCore {
     private final Submissions submissions = new Submissions();
     private final Delivery delivery;
     private final AtomicLong held = new AtomicLong();
+    /**
+     * The size of one command that exceeds the known limits, which may have been raised since. It takes no room from
+     * other commands while the members are asked.
+     */
+    private final AtomicLong beyondLimits = new AtomicLong();
+
     private final CommandWindow window;
     final SessionControl control;
     private final List<SentBundle> inFlight = new ArrayList<>();
@@ -132,17 +138,25 @@ public final class SessionCore {
     public CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
         int size = command.length() + CommandWindow.OVERHEAD;
         Limits limits = context.setup.limits();
-        if (!CommandWindow.fits(command, limits) && (!refresh.mayChangeLimits() || size > limits.pendingBytes())) {
+        boolean fits = CommandWindow.fits(command, limits);
+        if (!fits && !refresh.mayChangeLimits()) {
             return CompletableFuture.completedFuture(CommandWindow.tooLong(command, limits));
         }
         if (control.state().isClosing()) {
             return refused(ErrorCode.SESSION_UNKNOWN, "the session was closed");
         }
-        if (held.addAndGet(size) > limits.pendingBytes()) {
+        boolean beyond = !fits && beyondLimits.compareAndSet(0, size);
+        if (!fits && !beyond && size > limits.pendingBytes()) {
+            return CompletableFuture.completedFuture(CommandWindow.tooLong(command, limits));
+        }
+        if (held.addAndGet(size) > limits.pendingBytes() + beyondLimits.get() && !beyond) {
             held.addAndGet(-size);
             return refused(ErrorCode.BUSY, "this session has too many bytes waiting; see limits.pending-bytes");
         }
         PendingCommand pending = new PendingCommand(command, context.deadline(timeout));
+        if (beyond) {
+            Futures.whenDone(pending, () -> beyondLimits.set(0));
+        }
         if (submissions.push(pending) && !delivery.isHere()) {
             if (delivery.sendsHere()) {
                 // The callback may hold locks of its own. No task of the loop runs a user's code, so none needs them.
