@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first attempt of a read under PBFT: every voter answers from its state, and equal answers of a quorum are the
- * result (OSDI'99 §5.1). docs/understand/pbft.md explains why that is linearizable. A read without such a quorum is
+ * result (OSDI'99 §5.1). pbft/README.md explains why that is linearizable. A read without such a quorum is
  * passed on to {@link IdempotentRequests}, which orders it in the log and reports all failures. Confined to the
  * client's loop.
  */
