@@ -164,8 +164,8 @@ final class FeedTally {
 
     /**
      * The step that {@code needed} voters name, or null. The position also follows batches without changes, such as the
-     * renewals of sessions. Otherwise a member that restarts from a snapshot of such a batch would report a gap in which
-     * nothing has happened.
+     * renewals of sessions. Otherwise a member that restarts from a snapshot of such a batch would report a gap in
+     * which nothing has happened.
      */
     private @Nullable Step stepOf(int needed) {
         if (reports.size() < needed) {
