@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,10 +111,10 @@ class DifferingMembersTest {
     }
 
     /** Leaves node 2 with the contents of the others, in a tree of another shape. */
-    private static SimulatedNode reshape(ScriptedChanges script, Predicate<StateDamage> removalDue) {
+    private static SimulatedNode reshape(ScriptedChanges script) {
         SimulatedNode node = script.cluster.node(2);
         script.pass(200);
-        damage(node).inflictPassing(1, () -> removalDue.test(damage(node)));
+        damage(node).inflictPassing(1, () -> true);
         script.until(
                 "the keys are added and removed",
                 () -> !damage(node).pending() && damage(node).present() == 0);
@@ -127,7 +126,7 @@ class DifferingMembersTest {
     void aMemberWhoseTreeAloneDiffersIsOutvotedByStateHashesAndRepaired(String protocol) {
         Map<String, String> snapshots = Map.of("snapshot.every-commands", "100");
         ScriptedChanges script = withSeveralLeaves(protocol, snapshots);
-        SimulatedNode node = reshape(script, damage -> true);
+        SimulatedNode node = reshape(script);
 
         script.until("it is outvoted", damage(node)::outvoted);
 
@@ -142,30 +141,35 @@ class DifferingMembersTest {
 
     private static void staysOutvoted(ScriptedChanges script, SimulatedNode node) {
         script.run.clients.forEach(client -> client.rest(true));
-        for (int step = 0; step < 100; step++) {
-            script.pass(50);
-            assertThat(damage(node).outvoted()).isTrue();
-        }
+        int before = damage(node).returns();
+        script.pass(5_000);
+        assertThat(damage(node).outvoted()).isTrue();
+        assertThat(damage(node).returns()).isEqualTo(before);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void equalFingerprintsDoNotConfirmAStateThatWasNotReplaced(String protocol) {
-        ScriptedChanges script = withoutRepairs(protocol, "1000000");
+        ScriptedChanges script = withoutRepairs(protocol, "100");
+        SimulatedNode node = reshape(script);
 
-        staysOutvoted(script, reshape(script, StateDamage::outvoted));
+        script.until("it is outvoted", damage(node)::outvoted);
+
+        staysOutvoted(script, node);
     }
 
     @Test
     void equalFingerprintsDoNotConfirmADifferingSnapshotAfterARestart() {
         ScriptedChanges script = withoutRepairs("raft", "100");
-        SimulatedNode node = reshape(script, damage -> true);
+        SimulatedNode node = reshape(script);
         script.until("it is outvoted", damage(node)::outvoted);
         script.run.clients.forEach(client -> client.rest(true));
         script.pass(300);
 
         script.cluster.nodes.forEach(SimulatedNode::crash);
-        script.cluster.nodes.forEach(SimulatedNode::start);
+        // One peer can complete a quorum for this member, but cannot outvote it.
+        script.cluster.node(1).start();
+        node.start();
         script.until("it is withdrawn again", damage(node)::outvoted);
 
         staysOutvoted(script, node);

@@ -19,6 +19,7 @@ public final class StateDamage {
     private long pending;
     private long present;
     private boolean outvoted;
+    private int returns;
 
     /** The damage for which the replica was outvoted. */
     private long found;
@@ -78,11 +79,17 @@ public final class StateDamage {
     /** The engine has told the protocol whether the replica is outvoted. */
     void outvoted(boolean now) {
         found = now && !outvoted ? present : found;
+        returns += outvoted && !now ? 1 : 0;
         outvoted = now;
     }
 
     public boolean outvoted() {
         return outvoted;
+    }
+
+    /** How often the replica has ceased to be outvoted, however briefly. */
+    public int returns() {
+        return returns;
     }
 
     /** The machine answers a query from a state with this value. */
