@@ -28,6 +28,7 @@ module io.concordat.core {
             io.concordat.pbft,
             io.concordat.raft,
             io.concordat.remote,
+            io.concordat.services,
             io.concordat.simulation,
             io.concordat.storage;
     exports io.concordat.config.internal to

@@ -8,11 +8,21 @@ import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochMembers;
+import io.concordat.change.internal.MemberIdentity;
+import io.concordat.change.internal.Revisions;
+import io.concordat.config.Settings;
+import io.concordat.crypto.Signer;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.etcd.internal.auth.MemberSeals;
 import io.concordat.etcd.internal.auth.Tokens;
 import io.concordat.etcd.internal.state.Accounts;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdStore;
+import io.concordat.etcd.internal.state.MemberSeal;
 import io.concordat.etcd.internal.state.StoreBuilder;
 import io.concordat.etcd.internal.state.StoreView;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;
@@ -24,20 +34,36 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What the store itself checks of users and roles, and the tokens that rest on its secret. */
 class AccountsTest {
     private static final String DENIED = "PERMISSION_DENIED";
+    private static final Signer FIRST = new Signer.Ed25519Signer(Bytes.utf8("1".repeat(32)));
+    private static final Signer SECOND = new Signer.Ed25519Signer(Bytes.utf8("2".repeat(32)));
+    private static final Signer STRANGER = new Signer.Ed25519Signer(Bytes.utf8("3".repeat(32)));
+    private static final Bytes CLIENT_KEY = Bytes.utf8("c".repeat(32));
+    private static final Bytes SEAL = MemberSeal.OF_CLIENT_KEY.make(FIRST, CLIENT_KEY);
 
     private final MerkleState state = new MerkleState();
     private EtcdStore store;
     private StoreView view;
     private long index;
-    private int revision = Accounts.ENGINE_REVISION;
+    private int revision = Revisions.NEWEST;
+    private List<Signer> members = List.of(FIRST, SECOND);
 
-    private record Sent(Bytes bytes, long index, int revision) implements Command {
+    private record Member(Configuration configuration, Signer memberSigner, Bytes clientKey)
+            implements MemberIdentity {}
+
+    private record Sent(Bytes bytes, long index, int revision, Bytes clientKey, Roster roster)
+            implements Command, EpochMembers {
+        @Override
+        public boolean isMemberKey(Bytes key) {
+            return EpochMembers.of(roster).isMemberKey(key);
+        }
+
         @Override
         public Bytes session() {
             return Bytes.EMPTY;
@@ -93,7 +119,7 @@ class AccountsTest {
 
     private String run(StoreCommand.Builder command) {
         try {
-            Bytes reply = store.apply(new Sent(Protobuf.encode(command), index, revision));
+            Bytes reply = store.apply(new Sent(Protobuf.encode(command), index, revision, CLIENT_KEY, roster()));
             store.settled(++index, 0);
             int error = Protobuf.decode(StoreReply.parser(), reply).getError();
             return error == 0 ? "ok" : EtcdError.of(error).name();
@@ -103,7 +129,26 @@ class AccountsTest {
     }
 
     private String run(String sender, StoreCommand.Builder command) {
-        return run(command.setSender(view.accounts().vouchFor(Texts.parse(Sender.getDefaultInstance(), sender))));
+        return run(command.setSender(view.accounts().vouchFor(sealed(sender, SEAL))));
+    }
+
+    private static Sender sealed(String sender, Bytes seal) {
+        return Texts.parse(Sender.getDefaultInstance(), sender).toBuilder()
+                .setSeal(Protobuf.string(seal))
+                .build();
+    }
+
+    private Roster roster() {
+        return new Roster(
+                "raft",
+                IntStream.range(0, members.size())
+                        .mapToObj(i -> new ClusterMember(i + 1, members.get(i).publicKey(), true, "", 0, 0, ""))
+                        .toList());
+    }
+
+    private MemberSeals sealsOf(Signer member) {
+        return new MemberSeals(new Member(
+                Configuration.first(roster(), List.of(), List.of(), Settings.NONE, revision), member, CLIENT_KEY));
     }
 
     private String as(String user, String command) {
@@ -266,10 +311,10 @@ class AccountsTest {
         enable();
         Accounts accounts = view.accounts();
         AtomicLong millis = new AtomicLong();
-        Tokens here = new Tokens(Bytes.utf8("cluster"), millis::get);
-        Tokens there = new Tokens(Bytes.utf8("cluster"), millis::get);
+        Tokens here = new Tokens(Bytes.utf8("cluster"), sealsOf(FIRST), millis::get);
+        Tokens there = new Tokens(Bytes.utf8("cluster"), sealsOf(FIRST), millis::get);
         String token = here.issue(accounts, accounts.user("u"));
-        assertInvalid(new Tokens(Bytes.utf8("restored"), millis::get), token);
+        assertInvalid(new Tokens(Bytes.utf8("restored"), sealsOf(FIRST), millis::get), token);
         for (int i = 0; i < 3; i++) {
             millis.addAndGet(300_000);
             assertThat(there.userOf(token, accounts).getName()).isEqualTo("u");
@@ -283,14 +328,55 @@ class AccountsTest {
     void aNewPasswordOfRootEndsWhatWasSignedWithTheOldSecret() {
         enable();
         Accounts old = view.accounts();
-        Tokens tokens = new Tokens(Bytes.EMPTY, () -> 0);
+        Tokens tokens = new Tokens(Bytes.EMPTY, sealsOf(FIRST), () -> 0);
         String token = tokens.issue(old, old.user("u"));
         changes("enabled: true");
         assertThat(tokens.userOf(token, view.accounts()).getName()).isEqualTo("u");
         changes("set_password { name: 'root' hash: 'other' }");
         assertInvalid(tokens, token);
-        Sender root = Sender.newBuilder().setUser("root").build();
+        Sender root = sealed("user: 'root'", SEAL);
         assertThat(run(command("enabled: false").setSender(old.vouchFor(root)))).isEqualTo("OLD_ACCOUNTS");
+    }
+
+    @Test
+    void aTokenNeedsTheKeyOfAPresentMemberOnceTheClusterIsUpgraded() {
+        revision = 4;
+        enable();
+        Accounts accounts = view.accounts();
+        String unsealed = tokensAt(FIRST).issue(accounts, accounts.user("root"));
+        assertThat(unsealed).doesNotContain(".");
+        assertThat(tokensAt(SECOND).userOf(unsealed, accounts).getName()).isEqualTo("root");
+
+        revision = 5;
+        String token = tokensAt(FIRST).issue(accounts, accounts.user("u"));
+        assertThat(tokensAt(SECOND).userOf(token, accounts).getName()).isEqualTo("u");
+        for (String seal : List.of("", ".", ".?", token.substring(token.indexOf('.')))) {
+            assertInvalid(tokensAt(SECOND), unsealed + seal);
+        }
+        assertInvalid(tokensAt(SECOND), tokensAt(STRANGER).issue(accounts, accounts.user("root")));
+        members = List.of(SECOND);
+        assertInvalid(tokensAt(SECOND), token);
+    }
+
+    private Tokens tokensAt(Signer member) {
+        return new Tokens(Bytes.EMPTY, sealsOf(member), () -> 0);
+    }
+
+    @Test
+    void aCommandNeedsTheSealOfAMemberForItsClientKeyExceptInOldLogs() {
+        enable();
+        for (Bytes seal : List.of(
+                Bytes.EMPTY,
+                MemberSeal.OF_CLIENT_KEY.make(STRANGER, CLIENT_KEY),
+                MemberSeal.OF_CLIENT_KEY.make(FIRST, STRANGER.publicKey()),
+                MemberSeal.OF_TOKEN.make(FIRST, CLIENT_KEY))) {
+            StoreCommand.Builder put = Texts.parse(StoreCommand.getDefaultInstance(), "put { key: 'a' }").toBuilder()
+                    .setSender(view.accounts().vouchFor(sealed("user: 'root'", seal)));
+            revision = 4;
+            assertThat(run(put)).isEqualTo("ok");
+            revision = 5;
+            assertThat(run(put)).isEqualTo("OLD_ACCOUNTS");
+        }
     }
 
     private void assertInvalid(Tokens at, String token) {

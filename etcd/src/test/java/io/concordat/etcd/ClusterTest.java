@@ -143,6 +143,8 @@ class ClusterTest {
     @ValueSource(strings = {"raft", "pbft"})
     void jetcdKeepsItsKeysLeasesAndWatchesWhenTheLeaderCrashes(String protocol) throws Exception {
         start(protocol, protocol.equals("raft") ? 3 : 4);
+        aTokenIsValidAtAllNodesUntilTheKeyOfItsIssuerChanges();
+        nodes.keySet().forEach(this::awaitServing);
         RawClient first = client(1);
         int leader = Stream.generate(() -> (int) first.status().getLeader())
                 .filter(node -> node != 0)
@@ -276,14 +278,13 @@ class ClusterTest {
                     .isTrue();
             assertThat(client.status().getRaftTerm()).isGreaterThan(term);
         }
-        aTokenOfOneNodeIsValidAtTheOthersAtOnce();
     }
 
-    private void aTokenOfOneNodeIsValidAtTheOthersAtOnce() {
-        nodes.keySet().forEach(this::awaitServing);
+    private void aTokenIsValidAtAllNodesUntilTheKeyOfItsIssuerChanges() {
         try (UserClient first = new UserClient(port(1));
                 UserClient second = new UserClient(port(2));
-                UserClient third = new UserClient(port(3))) {
+                UserClient third = new UserClient(port(3));
+                ConcordatAdmin admin = ConcordatAdmin.connect(home.resolve("admin.toml"))) {
             UsersTest.enable(first);
             second.token = first.token;
             third.token = first.token;
@@ -291,6 +292,13 @@ class ClusterTest {
             UsersTest.ok(third, "Range", "key: 'k' serializable: true");
             third.token = null;
             assertThat(third.ask("Put", "key: 'k'")).endsWith("user name is empty");
+
+            admin.within(PATIENCE).rotateKey(1);
+            assertThat(whenAvailable(() -> second.ask("Range", "key: 'k'"))).endsWith("invalid auth token");
+            assertThat(whenAvailable(() -> first.logIn("root", "secret"))).isEqualTo("ok");
+            second.token = first.token;
+            UsersTest.ok(second, "Put", "key: 'k'");
+            UsersTest.ok(first, "AuthDisable", "");
         }
     }
 

@@ -4,6 +4,7 @@ import io.concordat.api.Condition;
 import io.concordat.api.Group;
 import io.concordat.api.StateMachine;
 import io.concordat.batch.GroupContext;
+import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
@@ -84,6 +85,7 @@ public final class RunningNode extends HostedNode {
     private volatile @Nullable SelfPromotion promotion;
     private @Nullable Resignation resignation;
     private ClusterConnection.@Nullable Groups clients;
+    private @Nullable ClientFile clientFile;
     private long clientsEpoch;
     private String loggedNames = "";
     private List<String> loggedWarnings = List.of();
@@ -427,7 +429,7 @@ public final class RunningNode extends HostedNode {
             clients = new ClusterConnection.Groups(
                     directory.home(),
                     directory.epochs().file(),
-                    ClientFile.read(directory.home().resolve(ClientFile.NAME)),
+                    clientFile(),
                     ConfigKeys.duration(own, "client.session"),
                     ConfigKeys.duration(own, "client.timeout"));
         }
@@ -435,6 +437,18 @@ public final class RunningNode extends HostedNode {
             followWithClients();
         }
         return clients.group(name);
+    }
+
+    private synchronized ClientFile clientFile() {
+        if (clientFile == null) {
+            clientFile = ClientFile.read(directory.home().resolve(ClientFile.NAME));
+        }
+        return clientFile;
+    }
+
+    @Override
+    protected Bytes keyOfClient() {
+        return clientFile().key().publicKey();
     }
 
     /** Stops cleanly: the log is synced and sealed, ports and files are free when it returns. */

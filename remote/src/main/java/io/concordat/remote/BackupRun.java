@@ -16,23 +16,29 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Takes a backup, one group after the other. Blocks. */
 record BackupRun(ClientResources resources, Supplier<Configuration> configuration, Duration timeout) {
+    /** Earlier revisions have no etcd users, and later ones need the key of a member for a token. */
+    private static final int REVISION_WITH_FORGEABLE_TOKENS = 4;
+
     private static final int ATTEMPTS = 3;
     private static final long PAUSE_NANOS = 200_000_000;
 
     /** Begins again if the cluster has changed meanwhile, or if no node serves a snapshot any more. */
-    Backup write(Path file) throws IOException {
+    Backup write(Path file, Consumer<String> onWarning) throws IOException {
         try (BackupWriter out = new BackupWriter(file)) {
             for (int attempt = 1; ; attempt++) {
                 try {
                     Configuration present = present();
                     SortedMap<String, Long> indexes = write(present, out);
+                    warning(present).ifPresent(onWarning);
                     return new Backup(file, out.finish(), present.epoch(), indexes);
                 } catch (ClientException e) {
                     if (e.code() != ErrorCode.NOT_READY || attempt == ATTEMPTS || !out.beginAgain()) {
@@ -41,6 +47,17 @@ record BackupRun(ClientResources resources, Supplier<Configuration> configuratio
                 }
             }
         }
+    }
+
+    static Optional<String> warning(Configuration saved) {
+        if (saved.revision() != REVISION_WITH_FORGEABLE_TOKENS
+                || saved.groups().stream().noneMatch(group -> group.services().contains("etcd"))) {
+            return Optional.empty();
+        }
+        return Optional.of("If etcd's authentication is enabled, whoever reads this backup can act as root in the"
+                + " running cluster, because engine revision 4 keeps the secret of tokens in the state. Run"
+                + " `concordat upgrade`, which protects earlier backups too. Until then, give root a new password"
+                + " after each backup.");
     }
 
     /** Nodes that are starting or busy may miss the first question. */

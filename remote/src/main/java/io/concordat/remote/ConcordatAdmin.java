@@ -30,6 +30,7 @@ import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.Ed25519Key;
 import io.concordat.remote.internal.forming.PeerLookup;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -495,8 +496,13 @@ public final class ConcordatAdmin implements AutoCloseable {
      * it is. The timeout applies to each step, not to the transfer.
      */
     public Backup backup(Path file) throws IOException {
+        return backup(file, Logs.of(ConcordatAdmin.class)::warn);
+    }
+
+    /** As {@link #backup(Path)}, but warnings about the file's contents go to {@code onWarning} instead of the log. */
+    public Backup backup(Path file, Consumer<String> onWarning) throws IOException {
         try {
-            return new BackupRun(connected.resources, this::configuration, timeout).write(file);
+            return new BackupRun(connected.resources, this::configuration, timeout).write(file, onWarning);
         } catch (ConfigRefused e) {
             throw new ClientException(
                     e.code(), String.valueOf(e.asIllegalArgument().getMessage()));

@@ -11,6 +11,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochMembers;
 import io.concordat.services.internal.UnknownService;
 import io.concordat.services.internal.legacy.FirstRevisionWording;
 import java.io.DataInputStream;
@@ -325,7 +326,7 @@ public final class Services implements StateMachine {
     }
 
     /** A command or an expiry as a mounted service sees it: with its own bytes, and events that begin with its name. */
-    private record MountedCommand(Expiry at, Bytes prefix, Bytes bytes) implements Command {
+    private record MountedCommand(Expiry at, Bytes prefix, Bytes bytes) implements Command, EpochMembers {
         private Command command() {
             return (Command) at;
         }
@@ -348,6 +349,11 @@ public final class Services implements StateMachine {
         @Override
         public boolean maySpeakFor(Bytes other) {
             return command().maySpeakFor(other);
+        }
+
+        @Override
+        public boolean isMemberKey(Bytes key) {
+            return EpochMembers.of(at).isMemberKey(key);
         }
 
         @Override

@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = "Write the state of all groups of the running cluster to one file. The file includes every"
-                + " command that was answered before the backup began. It contains no private key. Needs the"
+                + " command that was answered before the backup began. It contains no private key, but all data,"
+                + " and the password hashes of etcd's users. Needs the"
                 + " cluster's admin.toml.",
         footer = {
             "",
@@ -60,17 +61,18 @@ public final class BackupCommand extends ResultCommand {
         ClientFile identity = ClientFile.read(directory.resolve(ClientFile.ADMIN));
         try (ConcordatAdmin admin =
                 ConcordatAdmin.open(directory, first, EpochsFile.read(directory, first), identity, timeout)) {
-            Backup written = admin.backup(file);
+            Warnings warnings = new Warnings();
+            Backup written = admin.backup(file, warnings);
             if (PathTarget.of(file).descriptor() == 1) {
                 output.leaveStdout();
             }
-            output.result(
-                    Json.object(
-                            "file", file.toString(),
-                            "bytes", written.bytes(),
-                            "epoch", written.epoch(),
-                            "groups", written.indexes()),
-                    "wrote " + file + ": " + written.bytes() + " bytes; " + upTo(written.indexes()));
+            Map<String, Object> facts = Json.object(
+                    "file", file.toString(),
+                    "bytes", written.bytes(),
+                    "epoch", written.epoch(),
+                    "groups", written.indexes());
+            warnings.addTo(facts);
+            output.result(facts, "wrote " + file + ": " + written.bytes() + " bytes; " + upTo(written.indexes()));
         }
         return 0;
     }

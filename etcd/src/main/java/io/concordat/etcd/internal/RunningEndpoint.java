@@ -2,11 +2,13 @@ package io.concordat.etcd.internal;
 
 import io.concordat.api.Group;
 import io.concordat.api.ServiceFront;
+import io.concordat.change.internal.MemberIdentity;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;
 import io.concordat.error.internal.Causes;
+import io.concordat.etcd.internal.auth.MemberSeals;
 import io.concordat.etcd.internal.calls.AppliedViews;
 import io.concordat.etcd.internal.calls.AuthCalls;
 import io.concordat.etcd.internal.calls.Backend;
@@ -125,6 +127,7 @@ public final class RunningEndpoint implements AutoCloseable {
         Group group = context.node().group(context.group());
         Backend backend = new Backend(
                 context,
+                new MemberSeals((MemberIdentity) context.node()),
                 timed -> mounted ? ServiceLink.of(timed).service(EtcdStore.NAME) : ServiceLink.of(timed),
                 mounted ? ServiceLink.of(group.within(Duration.ofSeconds(2))).service(LimiterProvider.NAME) : null,
                 settings::rules,
@@ -154,7 +157,7 @@ public final class RunningEndpoint implements AutoCloseable {
         EtcdPort opened = new EtcdPort(
                 address,
                 tls,
-                Calls.of(backend, store, AuthCalls.of(store, backend.context(), logins), hub, logging(scans)),
+                Calls.of(backend, store, AuthCalls.of(store, backend, logins), hub, logging(scans)),
                 new Pages(store),
                 new Resources(budget(backend.context()), logging(encoders), views::fillsAt));
         port = opened;

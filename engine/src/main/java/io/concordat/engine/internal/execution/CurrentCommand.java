@@ -4,6 +4,8 @@ import io.concordat.api.Access;
 import io.concordat.api.Changes.Change;
 import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochMembers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -13,13 +15,14 @@ import java.util.function.Function;
  * What the state machine sees of the command that is executed; one object per group, reused for every command.
  * Events are held until the call has succeeded.
  */
-final class CurrentCommand implements Command {
+final class CurrentCommand implements Command, EpochMembers {
     private static final int WAIVER_REVISION = 4;
 
     private final MachineCalls calls;
     private final int revision;
     private final GroupRights rights;
     private Sessions sessions;
+    private EpochMembers members = EpochMembers.NONE;
     private long clusterNanos;
     /** See {@link SkipsTime}; 0 outside tests. */
     private long skippedNanos;
@@ -54,6 +57,15 @@ final class CurrentCommand implements Command {
         index = batchIndex;
         clusterNanos = effectiveNanos;
         renewed = Bytes.EMPTY;
+    }
+
+    void members(Roster ofEpoch) {
+        members = EpochMembers.of(ofEpoch);
+    }
+
+    @Override
+    public boolean isMemberKey(Bytes key) {
+        return members.isMemberKey(key);
     }
 
     void skipped(long nanos) {

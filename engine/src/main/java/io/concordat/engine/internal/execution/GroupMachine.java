@@ -148,6 +148,7 @@ public final class GroupMachine {
     /** Must be called before a batch with a change is executed. */
     public void judgeChangesBy(ChangeJudge rules) {
         judge = rules;
+        execution.members(rules.history().roster());
     }
 
     /** Not null once a valid change was executed. Later entries of this epoch are void. */

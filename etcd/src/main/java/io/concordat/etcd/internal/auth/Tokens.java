@@ -15,9 +15,10 @@ import org.bouncycastle.crypto.macs.HMac;
 import org.bouncycastle.crypto.params.KeyParameter;
 
 /**
- * Issues and checks tokens. A token is signed with the store's secret, so it is valid at every node, and a login writes
- * nothing to the log. It ends as etcd's does: with the user, the password or authentication, and five minutes after
- * this node has last seen it. Thread-safe.
+ * Issues and checks tokens. A token has a code that is made with the store's secret, and then a dot and the seal of the
+ * member that has issued it. So it is valid at every node, and a login writes nothing to the log. It ends with that
+ * member's key, and as etcd's does: with the user, the password or authentication, and five minutes after this node has
+ * last seen it. Thread-safe.
  */
 public final class Tokens {
     private static final long LIFE_MILLIS = 300_000;
@@ -29,28 +30,39 @@ public final class Tokens {
     private static final int MOST_REMEMBERED = 20_000;
 
     private final Bytes cluster;
+    private final MemberSeals seals;
     private final LongSupplier wallMillis;
     /** By signature, the longest unused first. A forgotten token ends early, and its client logs in again. */
     private final LinkedHashMap<Bytes, Long> lastUse = new LinkedHashMap<>();
 
     /** {@code cluster}: its id. A restored cluster has another one, and takes no token of the lost one. */
-    public Tokens(Bytes cluster, LongSupplier wallMillis) {
+    public Tokens(Bytes cluster, MemberSeals seals, LongSupplier wallMillis) {
+        this.seals = seals;
         this.cluster = cluster;
         this.wallMillis = wallMillis;
     }
 
     public String issue(Accounts accounts, StoredUser user) {
         long now = wallMillis.getAsLong();
-        ByteWriter token =
-                new ByteWriter(64).raw(signature(accounts, user, now)).u64(now);
-        return Base64.getUrlEncoder()
-                .withoutPadding()
-                .encodeToString(token.raw(Bytes.utf8(user.getName())).toBytes().toArray());
+        Bytes code = signature(accounts, user, now);
+        String token = encode(new ByteWriter(64)
+                .raw(code)
+                .u64(now)
+                .raw(Bytes.utf8(user.getName()))
+                .toBytes());
+        Bytes seal = seals.ofToken(code);
+        return seal.isEmpty() ? token : token + "." + encode(seal);
+    }
+
+    private static String encode(Bytes bytes) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toArray());
     }
 
     /** Throws unless {@code token} is valid. Authentication must be enabled. */
     public StoredUser userOf(String token, Accounts accounts) {
-        Bytes bytes = decode(token);
+        int dot = token.indexOf('.');
+        Bytes bytes = decode(dot < 0 ? token : token.substring(0, dot));
+        Bytes seal = dot < 0 ? Bytes.EMPTY : decode(token.substring(dot + 1));
         StoredUser user = bytes.length() <= HEAD_BYTES
                 ? null
                 : accounts.findUser(
@@ -59,7 +71,9 @@ public final class Tokens {
             long issued = bytes.u64(SIGNATURE_BYTES);
             Bytes expected = signature(accounts, user, issued);
             byte[] shown = bytes.slice(0, SIGNATURE_BYTES).toArray();
-            if (MessageDigest.isEqual(expected.toArray(), shown) && renew(expected, issued)) {
+            if (MessageDigest.isEqual(expected.toArray(), shown)
+                    && seals.acceptsToken(expected, seal)
+                    && renew(expected, issued)) {
                 return user;
             }
         }

@@ -56,8 +56,8 @@ public final class AuthCalls {
     }
 
     /** {@code hashing}: a thread for slow hashes alone. */
-    public static AuthCalls of(StoreLink store, ServiceFront.Context context, ScheduledExecutorService hashing)
-            throws StartRefused {
+    public static AuthCalls of(StoreLink store, Backend backend, ScheduledExecutorService hashing) throws StartRefused {
+        ServiceFront.Context context = backend.context();
         HashQueue queue = new HashQueue(
                 (task, pause) -> {
                     Future<?> unused = hashing.schedule(task, pause, TimeUnit.NANOSECONDS);
@@ -66,7 +66,7 @@ public final class AuthCalls {
         return new AuthCalls(
                 store,
                 context.node(),
-                new Tokens(context.cluster(), System::currentTimeMillis),
+                new Tokens(context.cluster(), backend.seals(), System::currentTimeMillis),
                 new Passwords(queue, RescuePassword.of(context)));
     }
 

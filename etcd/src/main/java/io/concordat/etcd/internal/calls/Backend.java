@@ -2,6 +2,7 @@ package io.concordat.etcd.internal.calls;
 
 import io.concordat.api.Group;
 import io.concordat.api.ServiceFront;
+import io.concordat.etcd.internal.auth.MemberSeals;
 import io.concordat.etcd.internal.wire.Maintenance.Member;
 import io.concordat.etcd.internal.wire.Store.Rules;
 import io.concordat.services.ServiceLink;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Backend(
         ServiceFront.Context context,
+        MemberSeals seals,
         Function<Group, ServiceLink> link,
         @Nullable ServiceLink limiter,
         Supplier<Rules> rules,

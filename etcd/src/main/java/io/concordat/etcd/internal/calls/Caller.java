@@ -98,7 +98,7 @@ final class Caller implements WatchRights {
 
     /**
      * As {@link StoreLink#write}. The store checks the rights; a client that is no user does not reach the log. If the
-     * secret has changed since this node's view, nothing was executed, and the command is sent again.
+     * secret or this member's key has changed meanwhile, nothing was executed, and the command is sent again.
      */
     CompletableFuture<StoreReply> write(StoreCommand.Builder command) {
         CompletableFuture<StoreReply> first = store.availability
@@ -110,6 +110,6 @@ final class Caller implements WatchRights {
     }
 
     private CompletableFuture<StoreReply> write(StoreCommand.Builder command, Accounts accounts) {
-        return store.write(command.setSender(accounts.vouchFor(sender(accounts))));
+        return store.write(store.vouched(command, sender(accounts), accounts));
     }
 }

@@ -10,6 +10,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
 import io.concordat.etcd.internal.exchange.RefusalLog;
+import io.concordat.etcd.internal.state.Accounts;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdStore;
 import io.concordat.etcd.internal.state.StoreView;
@@ -158,12 +159,11 @@ public final class StoreLink {
             } else if (view.figures().rules().equals(wanted)) {
                 prepared(wanted);
             } else {
-                StoreCommand command = StoreCommand.newBuilder()
-                        .setRules(wanted)
-                        .setSender(view.accounts().vouchFor(Sender.getDefaultInstance()))
-                        .build();
+                StoreCommand.Builder command = StoreCommand.newBuilder().setRules(wanted);
                 Stages.whenDone(
-                        Stages.of(() -> submit(command)), (reply, failure) -> prepared(reply == null ? null : wanted));
+                        Stages.of(() -> submit(vouched(command, Sender.getDefaultInstance(), view.accounts())
+                                .build())),
+                        (reply, failure) -> prepared(reply == null ? null : wanted));
             }
         });
     }
@@ -239,6 +239,16 @@ public final class StoreLink {
         if (!byzantine && availability.serves()) {
             CompletableFuture<StoreView> unused = rounds.join();
         }
+    }
+
+    /** Returns {@code command}, with the proof that this member sends it for {@code sender}. */
+    StoreCommand.Builder vouched(StoreCommand.Builder command, Sender sender, Accounts accounts) {
+        if (!accounts.enabled()) {
+            return command.clearSender();
+        }
+        ByteString seal = Protobuf.string(backend.seals().ofClientKey());
+        return command.setSender(
+                accounts.vouchFor(sender.toBuilder().setSeal(seal).build()));
     }
 
     /** Executes a command once. Fails with the error of its reply. */

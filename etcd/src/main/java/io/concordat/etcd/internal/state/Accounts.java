@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The users and roles of a store at one moment. Immutable and thread-safe.
  *
- * <p>While authentication is enabled they include a secret. No query returns it, so only members have it. They sign
- * tokens with it, and send a pass that is derived from it with each command. So a token is valid at every node, and a
- * native client cannot send the store a command in the name of a user.
+ * <p>While authentication is enabled they include a secret. Members derive the codes of tokens from it, and a pass
+ * for each command, so a new secret ends both. No query returns the secret, but a backup contains it. It is the {@link
+ * MemberSeal} that keeps a reader of the state from acting in the name of a user.
  */
 public final class Accounts {
     /** The name of the user who cannot be deleted, and of the role that may do everything. */

@@ -43,7 +43,7 @@ public enum EtcdError {
     PERMISSION_NOT_GRANTED(52, 9, "permission is not granted to the role"),
     INVALID_TOKEN(53, 16, "invalid auth token"),
     INVALID_MANAGEMENT(54, 3, "invalid auth management"),
-    /** The command lacks the present pass: its node has lagged, or a native client has sent it. */
+    /** The command lacks the present pass or seal: its node has lagged, or a native client has sent it. */
     OLD_ACCOUNTS(55, 3, "revision of auth store is old"),
     /** Not one of etcd's. */
     ACCOUNTS_FULL(56, 8, "users and roles take at most 4 MiB together, and 256 KiB each"),

@@ -103,7 +103,11 @@ public final class EtcdStore implements StateMachine {
         try {
             StoreCommand request = Protobuf.decode(StoreCommand.parser(), command.bytes());
             Accounts accounts = store().accounts.current();
+            StoreRules logged = ThirdRevisionRules.orPresent(command.revision());
             Sender sender = accounts.senderOf(request);
+            if (accounts.enabled()) {
+                logged.requireMember(sender, command);
+            }
             if (request.hasAssemble()) {
                 Bytes whole = store().uploads.take(command.clientKey(), request.getAssemble());
                 request = Protobuf.decode(StoreCommand.parser(), whole);
@@ -111,7 +115,7 @@ public final class EtcdStore implements StateMachine {
             if (!request.hasRules() && !request.hasPart()) {
                 new Permit(accounts, store().keyspace.leased(), sender).check(request);
             }
-            adds = execute(request, command, reply);
+            adds = execute(request, command, logged, reply);
         } catch (MalformedException e) {
             reply.setError(EtcdError.MALFORMED.code());
         } catch (EtcdException e) {
@@ -126,9 +130,10 @@ public final class EtcdStore implements StateMachine {
     }
 
     /** Returns whether the command has added something that needed room in the quota. */
-    private boolean execute(StoreCommand request, Command command, StoreReply.Builder reply) throws MalformedException {
+    private boolean execute(StoreCommand request, Command command, StoreRules logged, StoreReply.Builder reply)
+            throws MalformedException {
         Opened store = store();
-        StoreRules logged = ThirdRevisionRules.orPresent(command.revision());
+
         long now = command.clusterNanos();
         long cost = 0;
         switch (request.getKindCase()) {

@@ -1,6 +1,10 @@
 package io.concordat.etcd.internal.state;
 
+import io.concordat.api.Command;
+import io.concordat.bytes.Protobuf;
+import io.concordat.change.internal.EpochMembers;
 import io.concordat.etcd.internal.wire.Kv.TxnRequest;
+import io.concordat.etcd.internal.wire.StoredAccounts.Sender;
 
 /** The steps of a command that depend on the engine revision of its log entry, as the newest revision takes them. */
 public interface StoreRules {
@@ -18,4 +22,12 @@ public interface StoreRules {
 
     /** Throws unless there are commands for alarms, users and roles. */
     default void requireManagement() {}
+
+    /** Throws unless a member has sent the command, and so has checked the login of {@code sender}. */
+    default void requireMember(Sender sender, Command command) {
+        if (!MemberSeal.OF_CLIENT_KEY.isValid(
+                Protobuf.bytes(sender.getSeal()), command.clientKey(), EpochMembers.of(command))) {
+            throw EtcdError.OLD_ACCOUNTS.exception();
+        }
+    }
 }

@@ -11,8 +11,10 @@ import io.concordat.api.Outcome;
 import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Protobuf;
+import io.concordat.change.internal.MemberIdentity;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.etcd.internal.auth.MemberSeals;
 import io.concordat.etcd.internal.exchange.Responder;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.state.EtcdStore;
@@ -114,7 +116,13 @@ class StoreLinkTest {
             queries.add(query);
             return new CompletableFuture<>();
         });
-        Backend backend = new Backend(context, any -> group, null, Rules::getDefaultInstance, List::of);
+        Backend backend = new Backend(
+                context,
+                new MemberSeals(stub(MemberIdentity.class, Map.of())),
+                any -> group,
+                null,
+                Rules::getDefaultInstance,
+                List::of);
         return new StoreLink(backend, views, stub(ScheduledExecutorService.class, Map.of()));
     }
 

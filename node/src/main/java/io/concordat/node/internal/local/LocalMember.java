@@ -1,6 +1,7 @@
 package io.concordat.node.internal.local;
 
 import io.concordat.api.Group;
+import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClusterChanges;
@@ -9,6 +10,7 @@ import io.concordat.engine.disk.Disk;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ConfigKeys;
+import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.code.FirstConfiguration;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.directory.NodeKeys;
@@ -131,6 +133,11 @@ final class LocalMember extends HostedNode {
     public Group group(String name) {
         clients.follow(epochs.known());
         return clients.group(name);
+    }
+
+    @Override
+    protected Bytes keyOfClient() {
+        return Ed25519Key.ofSeed(local.cluster().clientSeed()).publicKey();
     }
 
     @Override

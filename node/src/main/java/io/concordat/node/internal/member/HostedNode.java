@@ -4,7 +4,10 @@ import io.concordat.api.Changes;
 import io.concordat.api.Condition;
 import io.concordat.api.GroupStatus;
 import io.concordat.api.Node;
+import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.MemberIdentity;
+import io.concordat.crypto.Signer;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
 import io.concordat.engine.disk.StorageException;
@@ -13,6 +16,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
+import io.concordat.node.internal.directory.NodeKeys;
 import io.concordat.node.internal.meters.MeterBindings;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.UncheckedIOException;
@@ -26,12 +30,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A node in this process: its replicas, by the names of their groups. */
-public abstract class HostedNode implements Node {
+public abstract class HostedNode implements Node, MemberIdentity {
     public final HostSetup setup;
     public final ReplicaHost host;
     public final MeterBindings meters;
     private final ConfigurationListeners listeners = new ConfigurationListeners(this::configuration);
     private final @Nullable Configuration fixed;
+    private final NodeKeys keys;
     /** Groups are never removed or renamed. */
     private final SortedMap<String, Integer> numbers = new ConcurrentSkipListMap<>();
 
@@ -41,6 +46,7 @@ public abstract class HostedNode implements Node {
      * @param changes false for a node that stays in the newest epoch of {@code epochs}
      */
     public HostedNode(NodeEpochs epochs, boolean changes) throws StartRefused {
+        this.keys = epochs.parts.keys();
         this.fixed = changes ? null : epochs.newest();
         this.setup = epochs.setup(epochs.newest());
         this.host = changes ? ReplicaHost.start(setup, epochs) : ReplicaHost.start(setup);
@@ -89,6 +95,24 @@ public abstract class HostedNode implements Node {
     public Configuration configuration() {
         return fixed == null ? host.configuration() : fixed;
     }
+
+    @Override
+    public final @Nullable Signer memberSigner() {
+        return configuration()
+                .roster()
+                .member(id())
+                .map(member -> keys.find(member.key()))
+                .map(key -> new Signer.Ed25519Signer(key.seed()))
+                .orElse(null);
+    }
+
+    @Override
+    public final Bytes clientKey() {
+        return keyOfClient();
+    }
+
+    /** The public key with which {@link #group} connects. */
+    protected abstract Bytes keyOfClient();
 
     @Override
     public AutoCloseable onConfigurationChange(Consumer<Configuration> listener) {

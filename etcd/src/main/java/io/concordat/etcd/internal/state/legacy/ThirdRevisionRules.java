@@ -21,7 +21,7 @@ public final class ThirdRevisionRules implements StoreRules {
     private ThirdRevisionRules() {}
 
     public static StoreRules orPresent(int revision) {
-        return revision <= REVISION ? RULES : PRESENT;
+        return revision <= REVISION ? RULES : FourthRevisionStore.orPresent(revision);
     }
 
     @Override
