@@ -1,5 +1,7 @@
 package io.concordat.node;
 
+import io.concordat.crypto.internal.NativeProvider;
+import org.junit.jupiter.api.BeforeAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,7 +48,10 @@ class StartAndCloseTest {
     @TempDir
     Path directory;
 
-    @BeforeEach
+    /** Its thread belongs to the JVM, and would otherwise begin during whichever test signs enough. */
+@BeforeAll static void loadNativeSignatures() { NativeProvider.load(); }
+
+@BeforeEach
     void init() throws Exception {
         new ClusterInit(directory, "raft", 1, List.of("127.0.0.1"), port, Map.of("groups", "g"), false).write();
     }
