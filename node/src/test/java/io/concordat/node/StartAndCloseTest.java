@@ -1,7 +1,5 @@
 package io.concordat.node;
 
-import io.concordat.crypto.internal.NativeProvider;
-import org.junit.jupiter.api.BeforeAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +11,7 @@ import io.concordat.api.Node;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.crypto.internal.NativeProvider;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.runtime.internal.Uninterruptibly;
@@ -30,6 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,9 +49,12 @@ class StartAndCloseTest {
     Path directory;
 
     /** Its thread belongs to the JVM, and would otherwise begin during whichever test signs enough. */
-@BeforeAll static void loadNativeSignatures() { NativeProvider.load(); }
+    @BeforeAll
+    static void loadNativeSignatures() {
+        NativeProvider.load();
+    }
 
-@BeforeEach
+    @BeforeEach
     void init() throws Exception {
         new ClusterInit(directory, "raft", 1, List.of("127.0.0.1"), port, Map.of("groups", "g"), false).write();
     }

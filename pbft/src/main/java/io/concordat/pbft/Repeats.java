@@ -53,14 +53,19 @@ final class Repeats {
     boolean take(Subject subject, long view, long index, long now) {
         long first = requestNanos / 8 * subject.eighths;
         Gap gap = gaps.get(subject);
-        if (gap == null || gap.view() != view || gap.index() != index || lost) {
-            gaps.put(subject, new Gap(view, index, now, first, writes.last()));
-            return lost && subject != Subject.RELAYED_VIEW;
+        if (gap != null && (gap.view() != view || gap.index() != index)) {
+            gap = null;
         }
-        if (!writes.isSynced(gap.afterWrite())) {
+        // Even after a new connection: a copy that still waits for the disk will use that one.
+        if (gap != null && !writes.isSynced(gap.afterWrite())) {
             gaps.put(subject, new Gap(view, index, now, gap.pause(), gap.afterWrite()));
             return false;
         }
+        if (gap == null || lost) {
+            gaps.put(subject, new Gap(view, index, now, first, writes.last()));
+            return lost && subject != Subject.RELAYED_VIEW;
+        }
+
         if (now - gap.since() < gap.pause()) {
             return false;
         }

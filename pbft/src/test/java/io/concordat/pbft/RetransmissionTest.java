@@ -123,7 +123,9 @@ class RetransmissionTest {
         group.pass(600);
         group.member(2).diskBlocked = true;
         group.deliver(new TestGroup.Flight(4, 3, TestSignatures.complaints(0, 3, 4)));
-        group.pass(3_500);
+        group.pass(2_000);
+        group.member(2).step(new Event.PeerConnected(4, 1, 1));
+        group.pass(1_500);
 
         group.member(2).diskBlocked = false;
         group.pass(100);
