@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -115,6 +116,21 @@ class AccountsTest {
         enable();
         changes("grant_role { user: 'u' role: 'both' }");
         assertThat(as("u", "put { key: 'k' prev_kv: true }")).isEqualTo("ok");
+    }
+
+    @Test
+    void unknownFieldsAreSkippedOnlyInLogsOfOldRevisions() {
+        UnknownFieldSet.Field group = UnknownFieldSet.Field.newBuilder()
+                .addGroup(UnknownFieldSet.getDefaultInstance())
+                .build();
+        StoreCommand.Builder put = Texts.parse(StoreCommand.getDefaultInstance(), "put { key: 'k' }").toBuilder()
+                .setUnknownFields(
+                        UnknownFieldSet.newBuilder().addField(99, group).build());
+
+        revision = 4;
+        assertThat(run(put)).isEqualTo("ok");
+        revision = 5;
+        assertThat(run(put)).isEqualTo("MALFORMED");
     }
 
     private String run(StoreCommand.Builder command) {

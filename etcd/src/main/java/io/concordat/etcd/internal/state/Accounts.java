@@ -72,11 +72,11 @@ public final class Accounts {
     }
 
     /** The reverse of {@link #vouchFor}. Throws unless a node has vouched with the present secret. */
-    Sender senderOf(StoreCommand command) throws MalformedException {
+    Sender senderOf(StoreCommand command, StoreRules logged) throws MalformedException {
         if (!enabled()) {
             return Sender.getDefaultInstance();
         }
-        Sender sender = Protobuf.decode(Sender.parser(), Protobuf.bytes(command.getSender()));
+        Sender sender = logged.decode(Sender.parser(), Protobuf.bytes(command.getSender()));
         if (!MessageDigest.isEqual(sender.getPass().toByteArray(), pass.toByteArray())) {
             throw EtcdError.OLD_ACCOUNTS.exception();
         }

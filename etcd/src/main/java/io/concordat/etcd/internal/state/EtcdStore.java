@@ -101,16 +101,17 @@ public final class EtcdStore implements StateMachine {
         StoreReply.Builder reply = StoreReply.newBuilder();
         boolean adds = false;
         try {
-            StoreCommand request = Protobuf.decode(StoreCommand.parser(), command.bytes());
-            Accounts accounts = store().accounts.current();
             StoreRules logged = ThirdRevisionRules.orPresent(command.revision());
-            Sender sender = accounts.senderOf(request);
+            StoreCommand request = logged.decode(StoreCommand.parser(), command.bytes());
+            Accounts accounts = store().accounts.current();
+
+            Sender sender = accounts.senderOf(request, logged);
             if (accounts.enabled()) {
                 logged.requireMember(sender, command);
             }
             if (request.hasAssemble()) {
                 Bytes whole = store().uploads.take(command.clientKey(), request.getAssemble());
-                request = Protobuf.decode(StoreCommand.parser(), whole);
+                request = logged.decode(StoreCommand.parser(), whole);
             }
             if (!request.hasRules() && !request.hasPart()) {
                 new Permit(accounts, store().keyspace.leased(), sender).check(request);
@@ -158,20 +159,19 @@ public final class EtcdStore implements StateMachine {
             case ASSEMBLE -> throw EtcdError.MALFORMED.exception();
             case KIND_NOT_SET -> {
                 logged.requireManagement();
-                manage(request);
+                manage(request, logged);
             }
         }
         return cost > 0;
     }
 
-    private void manage(StoreCommand request) throws MalformedException {
+    private void manage(StoreCommand request, StoreRules logged) throws MalformedException {
         Opened store = store();
         switch (request.getAlarm()) {
             case RAISE_ALARM -> store.alarm.raise(SpaceAlarm.BY_HAND);
             case CLEAR_ALARM -> store.alarm.clear();
             case NO_ALARM_CHANGE, UNRECOGNIZED ->
-                store.accounts.apply(
-                        Protobuf.decode(AccountChange.parser(), Protobuf.bytes(request.getAccountChange())));
+                store.accounts.apply(logged.decode(AccountChange.parser(), Protobuf.bytes(request.getAccountChange())));
         }
     }
 

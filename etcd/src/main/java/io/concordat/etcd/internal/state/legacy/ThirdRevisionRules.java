@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /** The store of release 0.3. It refused every transaction that may write a key twice, and stored no alarm. */
-public final class ThirdRevisionRules implements StoreRules {
+public final class ThirdRevisionRules extends FourthRevisionStore {
     private static final int REVISION = 3;
     private static final StoreRules RULES = new ThirdRevisionRules();
 
