@@ -55,6 +55,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes on real ports, as {@code init --set services=...,etcd} makes them. */
 @Timeout(180)
+@Tag("slow")
 class ClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(RawClient.WAIT_SECONDS);
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * All agreed settings get their smallest values, and then their largest, while a member is down. A new key joins by
  * itself: unless it is listed as refused, the cluster must serve with it and take it back.
  */
+@Tag("slow")
 class ExtremeSettingsTest {
     private static final Set<String> SMALLEST_REFUSED =
             Set.of("limits.peer-frame-bytes", "limits.connection-outbound-bytes", "restore.floor", "signatures", "tls");

@@ -20,12 +20,14 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The groups of a node share threads and heap, and each keeps its own limit. */
+@Tag("slow")
 class ManyGroupsTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final int MIB = 1 << 20;

@@ -31,11 +31,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The limits of a node fit its heap and its clients. */
+@Tag("slow")
 class NodeLimitsTest {
     private static final long MIB = 1 << 20;
 

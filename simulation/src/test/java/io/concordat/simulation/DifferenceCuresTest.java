@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What members report when their states differ, and the manual's cures. They run as with a third-party transport. */
+@Tag("slow")
 class DifferenceCuresTest {
     // The first two have the same CRC32C.
     private static final List<String> VALUES = List.of("edknxurb", "vrsvxkqp", "third", "fourth");

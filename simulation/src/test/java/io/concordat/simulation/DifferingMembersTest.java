@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member with other files or a damaged state, under all invariants of the simulator. */
+@Tag("slow")
 class DifferingMembersTest {
     private static StateDamage damage(SimulatedNode node) {
         return node.monitor.damage;

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** What an operator sees of state machines that differ or block, on members with real disks and sockets. */
+@Tag("slow")
 class FaultyMachinesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<String> GROUPS = List.of("keyed", "own", "stuck");

@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A snapshot is either wholly there or not at all, whatever happens while it is written. */
+@Tag("slow")
 class SnapshotStoreTest {
     private static final long SECOND = 1_000_000_000L;
 

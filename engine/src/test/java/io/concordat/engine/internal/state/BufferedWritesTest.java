@@ -14,11 +14,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The writes of a batch wait in a buffer. Neither readers nor the root can tell when it is emptied. */
+@Tag("slow")
 class BufferedWritesTest {
     private static final int KEYS = 700;
     /** Of the roots after each batch of {@link #history}. Stored logs must give the same ones. */

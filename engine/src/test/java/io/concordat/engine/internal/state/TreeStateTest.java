@@ -20,9 +20,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The tree of engine revision 3: its content, its shape and its records. */
+@Tag("slow")
 class TreeStateTest {
     private static Bytes key(int number) {
         return new ByteWriter(4).u32(number).toBytes();
