@@ -10,8 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class PartialFileTest {
@@ -30,7 +28,6 @@ class PartialFileTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
     void aSecretInheritsNothingFromWhatACrashHasLeft(@TempDir Path directory) throws IOException {
         Path left = Files.writeString(directory.resolve("key.part"), "a longer content");
         Files.setPosixFilePermissions(left, PosixFilePermissions.fromString("rw-r--r--"));
