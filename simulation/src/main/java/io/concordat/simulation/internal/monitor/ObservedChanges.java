@@ -107,7 +107,7 @@ public final class ObservedChanges implements Changes.Listener {
     /** Those of the machine under test. {@code services}: whether the group has services too. */
     public static List<FeedInvariants.Executed> commandsOf(List<Changes.Change> changes, boolean services) {
         return changes.stream()
-                .filter(change -> !services || !ObservedMachine.forService(change.command()))
+                .filter(change -> !services || !PaddedCommands.isForService(change.command()))
                 .map(ObservedChanges::executed)
                 .toList();
     }

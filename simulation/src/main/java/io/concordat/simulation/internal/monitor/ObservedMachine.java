@@ -159,7 +159,7 @@ public final class ObservedMachine implements StateMachine {
         storeLast(position, command);
         invariants.execution.sessionCommand(node, command.session(), command.number(), index);
         invariants.clients.executes(command.session(), command.clusterNanos());
-        if (services != null && forService(command.bytes())) {
+        if (services != null && PaddedCommands.isForService(command.bytes())) {
             if (monitor.hostile(command.clientKey())) {
                 invariants.rates.hostileClientUsesServices();
             }
@@ -186,11 +186,6 @@ public final class ObservedMachine implements StateMachine {
                 .u32(position.offset())
                 .raw(reply)
                 .toBytes();
-    }
-
-    /** Such a command begins with the length of a name. An id begins with a zero. */
-    static boolean forService(Bytes command) {
-        return !command.isEmpty() && command.get(0) != 0;
     }
 
     @Override
@@ -238,7 +233,7 @@ public final class ObservedMachine implements StateMachine {
     }
 
     private boolean forMachine(Bytes command) {
-        return services == null || !forService(command);
+        return services == null || !PaddedCommands.isForService(command);
     }
 
     @Override

@@ -48,4 +48,9 @@ public final class PaddedCommands {
             return Bytes.EMPTY;
         }
     }
+
+    /** Such a command begins with the length of a name. An id begins with a zero. */
+    public static boolean isForService(Bytes command) {
+        return !command.isEmpty() && command.get(0) != 0;
+    }
 }
