@@ -94,4 +94,28 @@ class JepsenCheckTest {
                 .allSatisfy(
                         text -> assertThat(text).contains("\\u001b", "\\ud800").doesNotContain("\u001b", "\u009b"));
     }
+
+    @Test
+    void writeSkewIsValidOnlyBelowSerializable() throws IOException {
+        String skew = file(
+                "skew",
+                """
+                {:type :invoke :value [[:r 0 nil] [:w 1 1]]} {:type :invoke :value [[:r 1 nil] [:w 0 1]]}
+                {:type :ok :value [[:r 0 nil] [:w 1 1]]} {:type :ok :value [[:r 1 nil] [:w 0 1]]}
+                """);
+        Ran.concordat("jepsen", "check", skew, "--consistency=snapshot-isolation")
+                .exits(0);
+        assertThat(Ran.concordat("jepsen", "check", skew, "--consistency=serializable", "-ojson")
+                        .exits(7)
+                        .out())
+                .contains(
+                        "\"consistency\":\"serializable\"",
+                        "\"rulesOut\":[\"serializable\",\"strict-serializable\"]",
+                        "\"call\":{\"line\":1},\"return\":{\"line\":2}");
+        assertThat(check(skew, "--consistency=causal").exits(2).err()).contains("read-committed");
+        assertThat(check(file("register", KEYED), "--consistency=serializable")
+                        .exits(2)
+                        .err())
+                .contains("needs the model list-append or rw-register");
+    }
 }

@@ -3,13 +3,15 @@ package io.concordat.cli.command;
 import io.concordat.cli.Output;
 import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
+import io.concordat.jepsen.check.Explanation;
 import io.concordat.jepsen.check.Interpretation;
 import io.concordat.jepsen.check.Verdict;
-import io.concordat.jepsen.check.internal.Anomaly;
+import io.concordat.jepsen.check.internal.Quotations;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Recording;
 import io.concordat.jepsen.history.internal.SafeText;
+import io.concordat.jepsen.model.internal.Transactions;
 import io.concordat.node.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,18 +19,22 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What {@code jepsen check} prints about one file. Remarks go to stderr. */
+/**
+ * What {@code jepsen check} prints about one file. Remarks go to stderr.
+ * Text is printed as soon as it is known, but the JSON object only at the end.
+ */
 final class CheckResult {
-    private static final int LONGEST_TEXT = 2_000;
 
     private final Path file;
     private final Map<String, Object> fields;
     private final List<String> remarks = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
-    private final List<String> cycleLines = new ArrayList<>();
+    private final Output output;
     private String understood = "";
+    private Quotations quotations = new Quotations(null);
 
-    CheckResult(Path file, String model, String checker) {
+    CheckResult(Path file, String model, String checker, Output output) {
+        this.output = output;
         this.file = file;
         fields = Json.object(
                 "file",
@@ -48,6 +54,7 @@ final class CheckResult {
     }
 
     void understood(Path read, Recording recording, Interpretation interpretation) {
+        quotations = new Quotations(recording);
         History history = recording.history();
         String format = recording.format();
         long ok = history.operations().stream().filter(Operation::completed).count();
@@ -77,12 +84,17 @@ final class CheckResult {
                 history.failed(),
                 "info",
                 info));
+        String model = interpretation.modelName();
+        if (interpretation.model() instanceof Transactions transactions) {
+            fields.put("consistency", transactions.level().word());
+            model += " (" + transactions.level().word() + ")";
+        }
         understood = String.format(
                 Locale.ROOT,
                 "%s: %s, model %s, %d %s%s, initial state %s, nil means %s; %d ok, %d fail, %d info",
                 read,
                 format,
-                interpretation.modelName(),
+                model,
                 keys,
                 keys == 1 ? "key" : "keys",
                 interpretation.independent() ? " in [key value] pairs" : "",
@@ -93,25 +105,39 @@ final class CheckResult {
                 info);
     }
 
-    void judged(Judgement judgement) {
+    void judged(Judgement judgement, long nanos) {
         fields.put("valid", valid(judgement));
         fields.put("engine", String.join("+", judgement.engines()));
-        reason(why(judgement));
+        verdict(nanos);
+        if (judgement.validity() == Validity.UNKNOWN) {
+            reason(why(judgement));
+        }
     }
 
-    void anomaly(Anomaly anomaly) {
-        fields.put("anomaly", anomaly.name());
-        List<Map<String, Object>> cycle = new ArrayList<>();
-        for (Anomaly.Dependency step : anomaly.cycle()) {
-            String transaction = printable(step.transaction().describe());
-            cycle.add(Json.object(
-                    "operation", transaction, "edge", step.relation().word(), "because", step.reason()));
-            cycleLines.add("    " + transaction + "\n      " + step.relation().word() + ": " + step.reason());
-        }
-        if (!cycle.isEmpty()) {
-            fields.put("cycle", cycle);
-            cycleLines.add(
-                    0, "  " + anomaly.name() + ": each transaction must precede the next, and the last the first");
+    void undecided(String reason, long nanos) {
+        verdict(nanos);
+        reason(reason);
+    }
+
+    private void verdict(long nanos) {
+        fields.put("seconds", nanos / 1e9);
+        text(String.format(
+                Locale.ROOT,
+                "%s\t%s operations\t%.2f s\t%s",
+                fields.get("valid"),
+                fields.get("operations"),
+                nanos / 1e9,
+                SafeText.escaped(file.toString())));
+    }
+
+    void explained(Explanation explanation) {
+        fields.putAll(explanation.fields());
+        text(explanation.text().indent(2).stripTrailing());
+    }
+
+    private void text(String lines) {
+        if (!output.json()) {
+            output.result(fields, lines);
         }
     }
 
@@ -125,6 +151,7 @@ final class CheckResult {
     void reason(String reason) {
         if (!reason.isEmpty()) {
             fields.put("reason", printable(reason));
+            text("  " + printable(reason));
         }
     }
 
@@ -134,42 +161,30 @@ final class CheckResult {
         remarks.add(file + ": note: " + note);
     }
 
-    void print(Output output, long nanos) {
-        fields.put("seconds", nanos / 1e9);
-        String line = String.format(
-                Locale.ROOT,
-                "%s\t%s operations\t%.2f s\t%s",
-                fields.get("valid"),
-                fields.get("operations"),
-                nanos / 1e9,
-                SafeText.escaped(file.toString()));
-        if (!cycleLines.isEmpty()) {
-            line += "\n" + String.join("\n", cycleLines);
-        } else if (fields.containsKey("reason")) {
-            line += "\n  " + fields.get("reason");
-        }
-        output.result(fields, line);
-        if (!output.json() && !understood.isEmpty()) {
+    void finish() {
+        if (output.json()) {
+            output.result(fields, "");
+        } else if (!understood.isEmpty()) {
             Output.say(printable(understood));
         }
         remarks.forEach(remark -> Output.say(printable(remark)));
     }
 
     static String printable(String text) {
-        return SafeText.escaped(SafeText.shortened(text, LONGEST_TEXT));
+        return Quotations.printable(text);
     }
 
     private static Object valid(Judgement judgement) {
         return judgement.validity() == Validity.UNKNOWN ? "unknown" : judgement.validity() == Validity.VALID;
     }
 
-    private static String why(Judgement judgement) {
+    private String why(Judgement judgement) {
         if (judgement.decisive() == null) {
             return "";
         }
         Verdict verdict = judgement.decisive().verdict();
         if (verdict instanceof Verdict.Invalid invalid) {
-            return "cannot be placed: " + invalid.culprit().describe()
+            return "cannot be placed: " + quotations.withPlace(invalid.culprit())
                     + (invalid.reason().isEmpty() ? "" : "; " + invalid.reason());
         }
         return verdict instanceof Verdict.Unknown unknown

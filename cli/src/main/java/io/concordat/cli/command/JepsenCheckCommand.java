@@ -11,21 +11,18 @@ import io.concordat.files.OutputDirectory;
 import io.concordat.files.OutputFile;
 import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
+import io.concordat.jepsen.check.Explanation;
 import io.concordat.jepsen.check.Interpretation;
 import io.concordat.jepsen.check.Knossos;
 import io.concordat.jepsen.check.Knossos.KnossosMissingException;
 import io.concordat.jepsen.check.Knossos.NotExpressibleException;
-import io.concordat.jepsen.check.Problem;
 import io.concordat.jepsen.check.SearchBudget;
-import io.concordat.jepsen.check.ViolationPage;
-import io.concordat.jepsen.check.Window;
-import io.concordat.jepsen.check.internal.Anomalies;
-import io.concordat.jepsen.check.internal.Anomaly;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.HistoryFile;
 import io.concordat.jepsen.history.Recording;
 import io.concordat.jepsen.model.Models;
 import io.concordat.jepsen.model.RegisterModels.Register;
+import io.concordat.jepsen.model.internal.IsolationLevel;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -62,8 +59,10 @@ public final class JepsenCheckCommand extends ResultCommand {
     /** Exit statuses, the least important first. A refused file must not hide a violation. */
     private static final List<Integer> PRECEDENCE = List.of(
             0, UNDECIDED, ErrorCode.USAGE.exit(), ErrorCode.VERIFICATION_FAILED.exit(), ErrorCode.INTERNAL.exit());
-    /** Notes may take this much longer than the verdict did. */
+    /** For the notes in JSON, which hold up the verdict. In text they get this much more than the verdict took. */
     private static final Duration NOTE_TIME = Duration.ofSeconds(5);
+    /** For finding the states around a violation, unless a page is wanted. */
+    private static final Duration STATES_TIME = Duration.ofSeconds(3);
 
     /** Which checker judges. */
     enum CheckerChoice {
@@ -97,6 +96,13 @@ public final class JepsenCheckCommand extends ResultCommand {
             paramLabel = "MODEL",
             description = "What the object is. Default: found from the operations.")
     private @Nullable String model;
+
+    @Option(
+            names = "--consistency",
+            paramLabel = "LEVEL",
+            description = "For transactions: strict-serializable (default), serializable, snapshot-isolation or"
+                    + " read-committed.")
+    private String consistency = IsolationLevel.STRICT_SERIALIZABLE.word();
 
     @Option(
             names = "--initial",
@@ -140,6 +146,10 @@ public final class JepsenCheckCommand extends ResultCommand {
         if (model != null && !Models.NAMES.contains(model)) {
             throw CommandFailed.usage("there is no model '" + model + "'", String.join(", ", Models.NAMES));
         }
+        List<String> levels = IsolationLevel.READ_COMMITTED.andStronger();
+        if (!levels.contains(consistency)) {
+            throw CommandFailed.usage("there is no consistency level '" + consistency + "'", String.join(", ", levels));
+        }
         int worst = 0;
         try {
             for (Path file : files) {
@@ -156,14 +166,16 @@ public final class JepsenCheckCommand extends ResultCommand {
         CheckResult result = new CheckResult(
                 file,
                 Objects.requireNonNullElse(model, "unknown"),
-                checker.name().toLowerCase(Locale.ROOT));
+                checker.name().toLowerCase(Locale.ROOT),
+                output);
         try {
             return check(file, result, began);
         } catch (InterruptedIOException e) {
-            result.reason("time: " + e.getMessage());
+            result.undecided("time: " + e.getMessage(), System.nanoTime() - began);
         } catch (OutOfMemoryError e) {
             // All that was allocated for this file is unreachable now, so the next one can be checked.
-            result.reason("memory: the heap is full; raise it with -Xmx in JAVA_TOOL_OPTIONS");
+            result.undecided(
+                    "memory: the heap is full; raise it with -Xmx in JAVA_TOOL_OPTIONS", System.nanoTime() - began);
         } catch (NotExpressibleException | KnossosMissingException e) {
             return refuse(file, e.getMessage(), "--checker native for such a history");
         } catch (MalformedHistoryException e) {
@@ -179,7 +191,7 @@ public final class JepsenCheckCommand extends ResultCommand {
         } catch (IOException e) {
             return refuse(file, FileErrors.reason(e), "a complete file that can be read");
         }
-        result.print(output, System.nanoTime() - began);
+        result.finish();
         return UNDECIDED;
     }
 
@@ -188,22 +200,20 @@ public final class JepsenCheckCommand extends ResultCommand {
                 .with(Map.of("file", file.toString())));
     }
 
-    private Interpretation read(Path path, CheckResult result) throws IOException {
-        Path file = HistoryFile.locate(path);
-        Recording recording = HistoryFile.load(file, limit);
-        Interpretation read = (model == null
-                        ? Interpretation.builder(recording)
-                        : Interpretation.builder(recording, model))
+    private Interpretation interpret(Recording recording) {
+        return (model == null ? Interpretation.builder(recording) : Interpretation.builder(recording, model))
                 .initial(initial)
+                .consistency(consistency)
                 .independent(independent == Independent.AUTO ? null : independent == Independent.YES)
                 .nilIsAbsent(nil == null ? null : nil == Nil.ABSENT)
                 .build();
-        result.understood(file, recording, read);
-        return read;
     }
 
     private int check(Path file, CheckResult result, long start) throws IOException, InterruptedException {
-        Interpretation read = read(file, result);
+        Path located = HistoryFile.locate(file);
+        Recording recording = HistoryFile.load(located, limit);
+        Interpretation read = interpret(recording);
+        result.understood(located, recording, read);
         Duration left = limit.minusNanos(System.nanoTime() - start);
         long began = start;
         Judgement byKnossos = null;
@@ -216,10 +226,16 @@ public final class JepsenCheckCommand extends ResultCommand {
         }
         SearchBudget budget = SearchBudget.of(left.toNanos());
         Judgement judgement = checker == CheckerChoice.KNOSSOS && byKnossos != null ? byKnossos : read.judge(budget);
-        result.judged(judgement);
-        Optional<Anomaly> anomaly = anomaly(judgement);
-        anomaly.ifPresent(result::anomaly);
-        long noteNanos = NOTE_TIME.toNanos() + System.nanoTime() - began;
+        long nanos = System.nanoTime() - began;
+        result.judged(judgement, nanos);
+        Optional<Explanation> explanation = explain(
+                judgement,
+                recording,
+                report == null
+                        ? budget.atMost(Long.MAX_VALUE, STATES_TIME.toNanos())
+                        : SearchBudget.of(limit.toNanos()),
+                result);
+        long noteNanos = NOTE_TIME.toNanos() + (output.json() ? 0 : nanos);
         read.notes(judgement.validity(), budget.atMost(Long.MAX_VALUE, noteNanos))
                 .forEach(result::note);
         if (checker == CheckerChoice.BOTH && byKnossos != null) {
@@ -234,9 +250,9 @@ public final class JepsenCheckCommand extends ResultCommand {
         if (knossosSawLess) {
             result.note("Knossos has not checked the cas operations that were answered :different");
         }
-        result.print(output, System.nanoTime() - began);
-        if (report != null) {
-            draw(report, file, file + ", " + read.modelName(), judgement);
+        result.finish();
+        if (report != null && explanation.isPresent()) {
+            draw(report, file, file + ", " + read.modelName(), explanation.get());
         }
         return exit(
                 file,
@@ -244,11 +260,17 @@ public final class JepsenCheckCommand extends ResultCommand {
                 byKnossos == null || knossosSawLess ? Validity.UNKNOWN : byKnossos.validity());
     }
 
-    private static Optional<Anomaly> anomaly(Judgement judgement) {
-        Judgement.Part<?> part = judgement.decisive();
-        return part == null || judgement.validity() != Validity.INVALID
-                ? Optional.empty()
-                : Anomalies.find(part.problem().model(), part.problem().operations());
+    /** An explanation that does not fit into the heap does not change the verdict. */
+    private static Optional<Explanation> explain(
+            Judgement judgement, Recording recording, SearchBudget budget, CheckResult result) {
+        try {
+            Optional<Explanation> explanation = Explanation.of(judgement, recording, budget);
+            explanation.ifPresent(result::explained);
+            return explanation;
+        } catch (OutOfMemoryError e) {
+            result.reason("the heap is too small to explain the violation; raise it with -Xmx in JAVA_TOOL_OPTIONS");
+            return Optional.empty();
+        }
     }
 
     /** When two checkers contradict each other, one of them has a bug, and nothing is proved. */
@@ -266,26 +288,15 @@ public final class JepsenCheckCommand extends ResultCommand {
     }
 
     /** A page that cannot be made does not change the verdict. */
-    private void draw(Path directory, Path file, String title, Judgement judgement) {
-        if (judgement.validity() != Validity.INVALID || judgement.decisive() == null) {
-            return;
-        }
+    private void draw(Path directory, Path file, String title, Explanation explanation) {
         try {
-            Problem<?> problem = judgement.decisive().problem();
-            Optional<String> html = anomaly(judgement)
-                    .map(anomaly -> AnomalyPage.of(title, anomaly))
-                    .or(() -> Window.find(problem, SearchBudget.of(limit.toNanos()))
-                            .map(window -> ViolationPage.of(title, window)));
-            if (html.isEmpty()) {
-                Output.say(CheckResult.printable(file + ": no window was found within the limits"));
-                return;
-            }
+            String html = explanation.page(title);
             Path page = directory.resolve(pageName(file));
             if (!Files.isDirectory(directory)) {
                 OutputDirectory.fill(directory, () -> directory);
             }
             try (OutputFile out = output.open(page)) {
-                out.finish(html.get());
+                out.finish(html);
             }
             Output.say(CheckResult.printable("drawn: " + page));
         } catch (IOException | ConfigRefused | OutOfMemoryError | MalformedHistoryException e) {

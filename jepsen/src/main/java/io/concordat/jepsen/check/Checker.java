@@ -2,8 +2,11 @@ package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.check.SearchAlgorithm.Decider;
+import io.concordat.jepsen.check.internal.BroadcastDecider;
+import io.concordat.jepsen.check.internal.TransactionDecider;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.model.Model;
+import io.concordat.jepsen.model.internal.RelaxedModel;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,7 +33,8 @@ public final class Checker {
             new RegisterZones(),
             new QueueDecider(),
             new TransactionDecider(),
-            new BankDecider());
+            new BankDecider(),
+            new BroadcastDecider());
     private final SearchAlgorithm frontier = new FrontierSearch();
     private final List<SearchAlgorithm> engines = List.of(frontier, new TreeSearch());
 
@@ -102,6 +106,7 @@ public final class Checker {
 
     private static <S> boolean holds(Problem<S> problem, Verdict verdict) {
         return !(verdict instanceof Verdict.Valid valid)
+                || (problem.model() instanceof RelaxedModel model && model.relaxed())
                 || problem.fault(valid.order()).isEmpty();
     }
 

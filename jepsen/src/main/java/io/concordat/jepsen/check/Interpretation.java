@@ -14,7 +14,9 @@ import io.concordat.jepsen.model.Model;
 import io.concordat.jepsen.model.Models;
 import io.concordat.jepsen.model.RegisterModels.Register;
 import io.concordat.jepsen.model.internal.Bank;
+import io.concordat.jepsen.model.internal.Broadcast;
 import io.concordat.jepsen.model.internal.DrainedQueue;
+import io.concordat.jepsen.model.internal.IsolationLevel;
 import io.concordat.jepsen.model.internal.MicroOperation;
 import io.concordat.jepsen.model.internal.Transactions;
 import java.util.ArrayList;
@@ -55,6 +57,7 @@ public final class Interpretation {
         private @Nullable String initial;
         private @Nullable Boolean independent;
         private @Nullable Boolean nilIsAbsent;
+        private IsolationLevel level = IsolationLevel.STRICT_SERIALIZABLE;
 
         private Builder(Recording recording, @Nullable String model) {
             this.recording = recording;
@@ -79,6 +82,15 @@ public final class Interpretation {
             return this;
         }
 
+        /**
+         * What transactions must satisfy: strict-serializable (the default), serializable, snapshot-isolation or
+         * read-committed. At a weaker level, the order in a valid verdict is that of the commits.
+         */
+        public Builder consistency(@Nullable String name) {
+            level = name == null ? IsolationLevel.STRICT_SERIALIZABLE : IsolationLevel.named(name);
+            return this;
+        }
+
         /** @throws MalformedHistoryException when the history or the initial state does not fit the model */
         public Interpretation build() {
             return new Interpretation(copy());
@@ -87,6 +99,7 @@ public final class Interpretation {
         private Builder copy() {
             return new Builder(recording, model)
                     .initial(initial)
+                    .consistency(level.word())
                     .independent(independent)
                     .nilIsAbsent(nilIsAbsent);
         }
@@ -120,7 +133,9 @@ public final class Interpretation {
             // Jepsen's tests with keys, and those of Elle, use every key for the first time.
             boolean zero = start.suggestsZero() && !independent && !name.equals("rw-register");
             initial = Objects.requireNonNullElse(choices.initial, zero ? "0" : "nil");
-            startMatters = choices.initial == null && start.matters();
+            // Elle's registers begin empty. Only an early read of 0 casts doubt on that.
+            startMatters =
+                    choices.initial == null && (name.equals("rw-register") ? start.suggestsZero() : start.matters());
             boolean logWithInitial = choices.initial != null && written.notation() == Notation.LOG;
             usualNil = (initial.strip().equals("nil") && (transactions || start.seesNil()))
                     || (logWithInitial && !transactions && !independent);
@@ -142,7 +157,13 @@ public final class Interpretation {
             named = new DrainedQueue(queue);
             translated = DrainedQueue.expand(translated);
         }
-        model = named;
+        if (named instanceof Transactions transactions) {
+            named = transactions.at(choices.level);
+        } else if (choices.level != IsolationLevel.STRICT_SERIALIZABLE) {
+            throw new MalformedHistoryException("--consistency " + choices.level.word()
+                    + " needs the model list-append or rw-register, with unique values, not " + name);
+        }
+        model = named instanceof Bank bank ? bank.withAccountsOf(translated) : named;
         history = new History(translated, written.invocations(), written.failed(), written.notation());
         rejectUnknownOperations(model, history);
     }
@@ -200,7 +221,7 @@ public final class Interpretation {
             return initial;
         }
         return switch (name) {
-            case "kv", "set" -> Edn.write(model.initial());
+            case "kv", "set", "broadcast" -> Edn.write(model.initial());
             case "limiter" -> "{:burst 1 :per-token-nanos 0}";
             default -> describeInitial(model);
         };
@@ -242,6 +263,9 @@ public final class Interpretation {
         }
         if (TimeOrder.contradicts(history)) {
             notes.add("the verdict follows the order of the file, which contradicts :time");
+        }
+        if (verdict == Validity.VALID && model instanceof Broadcast && !endsWithRead()) {
+            notes.add("no read follows the last acknowledged broadcast, so a lost message may go unnoticed");
         }
         if (startMatters) {
             noteOtherStart(verdict, budget).ifPresent(notes::add);
@@ -296,6 +320,7 @@ public final class Interpretation {
     /** The choices that lead to this interpretation, whatever else is changed. */
     private Builder again() {
         return new Builder(choices.recording, name)
+                .consistency(choices.level.word())
                 .initial(initial)
                 .independent(independent)
                 .nilIsAbsent(nilIsAbsent);
@@ -316,6 +341,16 @@ public final class Interpretation {
             // This search may get further than the first one did. Its failure must not cost the verdict.
             return Validity.UNKNOWN;
         }
+    }
+
+    private boolean endsWithRead() {
+        int lastRead = history.operations().stream()
+                .filter(o -> model.readOnly(o) && o.result() != null)
+                .mapToInt(Operation::called)
+                .max()
+                .orElse(-1);
+        return history.operations().stream()
+                .noneMatch(o -> !model.readOnly(o) && o.required() && o.returned() > lastRead);
     }
 
     private boolean lacksValues() {

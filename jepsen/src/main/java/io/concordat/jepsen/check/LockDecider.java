@@ -1,6 +1,8 @@
 package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.check.SearchAlgorithm.Decider;
+import io.concordat.jepsen.check.internal.Anomaly;
+import io.concordat.jepsen.check.internal.ExplainingDecider;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Operation.Interval;
 import io.concordat.jepsen.model.LockModels.OwnedMutex;
@@ -10,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,11 @@ public final class LockDecider implements Decider {
 
     @Override
     public <S> Optional<Verdict> decide(Problem<S> problem, SearchBudget budget) {
+        return explain(problem, anomaly -> {});
+    }
+
+    /** As in {@link ExplainingDecider}, which an exported class must not implement. */
+    <S> Optional<Verdict> explain(Problem<S> problem, Consumer<Anomaly> proof) {
         if (!(problem.model() instanceof OwnedMutex mutex) || !problem.initial().equals(mutex.initial())) {
             return Optional.empty();
         }
@@ -46,15 +54,16 @@ public final class LockDecider implements Decider {
                 return Optional.empty();
             }
             if (owner.impossible != null) {
-                return Optional.of(
-                        new Verdict.Invalid(owner.impossible, "its owner cannot hold the lock then", name()));
+                Anomaly anomaly = owner.contradiction(owner.impossible);
+                proof.accept(anomaly);
+                return Optional.of(anomaly.verdict(anomaly.culprit(), name()));
             }
         }
         holds.sort(Comparator.comparingInt(Hold::from));
-        return ordered(holds, mutex.fenced());
+        return ordered(holds, mutex.fenced(), proof);
     }
 
-    private Optional<Verdict> ordered(List<Hold> holds, boolean fenced) {
+    private Optional<Verdict> ordered(List<Hold> holds, boolean fenced, Consumer<Anomaly> proof) {
         List<Operation> order = new ArrayList<>();
         for (int i = 0; i < holds.size(); i++) {
             Hold hold = holds.get(i);
@@ -64,7 +73,7 @@ public final class LockDecider implements Decider {
                 boolean falling = fenced && token(before) >= token(hold);
                 if (overlap || falling) {
                     return before.certain() && hold.certain()
-                            ? Optional.of(refuted(before, hold, overlap))
+                            ? Optional.of(refuted(before, hold, overlap, proof))
                             : Optional.empty();
                 }
             }
@@ -86,11 +95,13 @@ public final class LockDecider implements Decider {
         return token == null ? 0 : token;
     }
 
-    private Verdict refuted(Hold before, Hold hold, boolean overlap) {
+    private Verdict refuted(Hold before, Hold hold, boolean overlap, Consumer<Anomaly> proof) {
         String reason = overlap
-                ? "two holders at once: " + before.acquire().describe() + " had not released it"
-                : "the token fell: " + before.acquire().describe() + " held the lock before";
-        return new Verdict.Invalid(later(later(hold.acquire(), hold.release()), before.release()), reason, name());
+                ? "The lock had two holders at once: A acquired it before the owner of B had begun to release it."
+                : "Tokens must rise, but A got " + token(hold) + " after B had got " + token(before) + ".";
+        Anomaly anomaly = Anomaly.of(reason, hold.acquire(), before.acquire());
+        proof.accept(anomaly);
+        return anomaly.verdict(later(later(hold.acquire(), hold.release()), before.release()), name());
     }
 
     /**
@@ -160,6 +171,19 @@ public final class LockDecider implements Decider {
                 Operation last = unansweredRelease(Interval.NEVER);
                 holds.add(new Hold(held, last, last == null || certain(held, last)));
             }
+        }
+
+        Anomaly contradiction(Operation o) {
+            int at = answered.indexOf(o);
+            if (at == 0) {
+                return Anomaly.of("A released a lock that its owner had never acquired.", o);
+            }
+            return Anomaly.of(
+                    o.f().equals("acquire")
+                            ? "A acquired the lock, although its owner had not released it since B."
+                            : "A released the lock, although its owner had not acquired it since B.",
+                    o,
+                    answered.get(at - 1));
         }
 
         private boolean certain(Operation acquire, Operation release) {

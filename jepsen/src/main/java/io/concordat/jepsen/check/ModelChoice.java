@@ -86,6 +86,9 @@ final class ModelChoice {
         if (only("read", "write", "cas")) {
             return names.contains("cas") ? "cas-register" : "register";
         }
+        if (only("broadcast", "read")) {
+            return "broadcast";
+        }
         if (only("get", "put", "append")) {
             return "kv";
         }
@@ -113,7 +116,7 @@ final class ModelChoice {
         return results().findAny().isPresent()
                 && results()
                         .allMatch(r -> r instanceof Map<?, ?> map
-                                && map.values().stream().allMatch(Long.class::isInstance));
+                                && map.values().stream().allMatch(Number.class::isInstance));
     }
 
     private boolean counts() {

@@ -1,19 +1,21 @@
 package io.concordat.jepsen.check;
 
-import io.concordat.jepsen.check.SearchAlgorithm.Decider;
+import io.concordat.jepsen.check.internal.Anomaly;
+import io.concordat.jepsen.check.internal.ExplainingDecider;
 import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.internal.SafeText;
 import io.concordat.jepsen.model.CollectionModels.QueueOrStack;
 import io.concordat.jepsen.model.internal.DrainedQueue;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,14 +23,15 @@ import org.jspecify.annotations.Nullable;
  * until they are removed, which is hopeless for a queue that is drained only at the end. This decider looks for
  * invented, repeated, lost and overtaken elements, and otherwise builds an order. If both fail, it gives no answer.
  */
-final class QueueDecider implements Decider {
+final class QueueDecider implements ExplainingDecider {
     @Override
     public String name() {
         return "queue-order";
     }
 
     @Override
-    public <S> Optional<Verdict> decide(Problem<S> problem, SearchBudget budget) {
+    public <S> Optional<Verdict> decide(
+            Problem<S> problem, SearchBudget budget, List<Operation> failed, Consumer<Anomaly> proof) {
         Object queue = problem.model() instanceof DrainedQueue drained ? drained.queue() : problem.model();
         if (!queue.equals(new QueueOrStack(true))
                 || !problem.initial().equals(problem.model().initial())) {
@@ -55,13 +58,19 @@ final class QueueDecider implements Decider {
         }
         return match(removals, elements)
                 .or(() -> overtaken(removals, elements, unanswered))
+                .map(anomaly -> {
+                    proof.accept(anomaly);
+                    return anomaly.verdict(
+                            Collections.max(anomaly.operations(), Comparator.comparingInt(Operation::returned)),
+                            name());
+                })
                 .or(() -> new QueueOrder(elements, removals, unanswered)
                         .build()
                         .map(order -> new Verdict.Valid(order, name())));
     }
 
     /** Gives each element its removal. */
-    private Optional<Verdict> match(List<Operation> removals, Map<@Nullable Object, QueueElement> elements) {
+    private static Optional<Anomaly> match(List<Operation> removals, Map<@Nullable Object, QueueElement> elements) {
         Map<Integer, QueueElement> lastOfDrain = new HashMap<>();
         for (Operation removal : removals) {
             if (QueueOrStack.EMPTY.equals(removal.result())) {
@@ -69,10 +78,12 @@ final class QueueDecider implements Decider {
             }
             QueueElement element = elements.get(removal.result());
             if (element == null || element.added.called() > removal.returned()) {
-                return refuted("the value was not added before", removal);
+                return Optional.of(Anomaly.of(
+                        "A returned " + Anomaly.text(removal.result()) + ", which was not added before.", removal));
             }
             if (element.removed != null) {
-                return refuted(value(element) + " was added once and removed twice", removal, element.removed);
+                return Optional.of(Anomaly.of(
+                        value(element) + " was added once and removed twice, by A and B.", removal, element.removed));
             }
             element.removed = removal;
             if (removal.argument() instanceof DrainedQueue.Step step) {
@@ -84,7 +95,7 @@ final class QueueDecider implements Decider {
     }
 
     /** A removal needs every element gone that was certainly added before its own, or before it found none. */
-    private Optional<Verdict> overtaken(
+    private static Optional<Anomaly> overtaken(
             List<Operation> removals, Map<@Nullable Object, QueueElement> elements, List<Operation> unanswered) {
         Comparator<Operation> byStart = Comparator.comparingInt(removal -> start(removal, elements));
         List<QueueElement> added = elements.values().stream()
@@ -111,10 +122,11 @@ final class QueueDecider implements Decider {
             if (lost > 0
                     && (lost > unanswered.size() || unanswered.get(lost - 1).called() > removal.returned())) {
                 String more = lost == 1 ? "" : ", nor " + (lost - 1) + " more";
-                return refuted(
-                        "an element was lost or overtaken: " + value(neverRemoved.get(0))
-                                + " was added earlier, and no operation returned it" + more,
-                        removal);
+                return Optional.of(Anomaly.of(
+                        "An element was lost or overtaken: A should have found " + value(neverRemoved.get(0))
+                                + ", which B had added earlier, but no operation returned it" + more + ".",
+                        removal,
+                        neverRemoved.get(0).added));
             }
             QueueElement ahead = latest != null && latest.removalCalled() > removal.returned() ? latest : null;
             if (ahead == null && removal.argument() instanceof DrainedQueue.Step step) {
@@ -122,11 +134,12 @@ final class QueueDecider implements Decider {
                 ahead = own != null && own.removalId() > removal.id() ? own : null;
             }
             if (ahead != null && ahead.removed != null) {
-                return refuted(
-                        value(ahead) + " was still at the front of the queue during "
-                                + SafeText.excerpt(removal.describe()),
-                        ahead.removed,
-                        removal);
+                return Optional.of(Anomaly.of(
+                        "A skipped " + value(ahead)
+                                + ", which B had added earlier, and which stayed in the queue until C.",
+                        removal,
+                        ahead.added,
+                        ahead.removed));
             }
         }
         return Optional.empty();
@@ -140,11 +153,5 @@ final class QueueDecider implements Decider {
 
     private static String value(QueueElement element) {
         return SafeText.excerpt(Edn.write(element.added.argument()));
-    }
-
-    private Optional<Verdict> refuted(String reason, Operation... involved) {
-        return Stream.of(involved)
-                .max(Comparator.comparingInt(Operation::returned))
-                .map(last -> new Verdict.Invalid(last, reason, name()));
     }
 }

@@ -1,5 +1,6 @@
 package io.concordat.jepsen.check;
 
+import io.concordat.jepsen.check.internal.Anomaly;
 import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.internal.SafeText;
@@ -26,8 +27,8 @@ final class RecordingMistakes {
             List<Operation> operations, List<Operation> failed, Object initial, boolean valuesInResults) {
         List<String> notes = new ArrayList<>();
         readOfFailedUpdate(operations, failed, initial)
-                .ifPresent(read -> notes.add("only operations that ended with :fail wrote the value of "
-                        + SafeText.excerpt(read.describe()) + ", so a write that was reported as failed took effect"));
+                .ifPresent(read -> notes.add("only operations that ended with :fail wrote the value of a read, "
+                        + Anomaly.text(read.result()) + ", so a write that was reported as failed took effect"));
         operations.stream()
                 .filter(o -> isRead(o) && o.key() == null && o.argument() != null)
                 .filter(o -> o.result() instanceof List<?> pair && pair.size() == 2)

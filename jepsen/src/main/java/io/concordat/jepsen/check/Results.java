@@ -80,7 +80,8 @@ final class Results {
             case "fifo-queue", "stack" ->
                 o.f().equals("drain") ? List.of() : o.argument() == null ? QueueOrStack.EMPTY : null;
             case "bank", "strict-bank" -> o.f().equals("read") ? List.of() : null;
-            case "set" -> o.f().equals("read") ? Set.of() : o.f().equals("contains") ? Boolean.FALSE : null;
+            case "set", "broadcast" ->
+                o.f().equals("read") ? Set.of() : o.f().equals("contains") ? Boolean.FALSE : null;
             case "counter", "bounded-counter" -> o.f().equals("read") ? Long.valueOf(0) : null;
             default -> null;
         };

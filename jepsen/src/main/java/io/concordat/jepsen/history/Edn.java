@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes values as EDN. */
 public final class Edn {
+    /** A decimal with a larger exponent is written with that exponent. */
+    private static final int PLAIN_DIGITS = 20;
+
     private Edn() {}
 
     public static String write(@Nullable Object value) {
@@ -37,7 +40,8 @@ public final class Edn {
         } else if (value instanceof Collection<?> list) {
             sequence(out, "[", list, ']');
         } else if (value instanceof BigDecimal exact) {
-            out.append(exact).append('M');
+            out.append(Math.abs((long) exact.scale()) <= PLAIN_DIGITS ? exact.toPlainString() : exact.toString())
+                    .append('M');
         } else if (value instanceof Double number && !Double.isFinite(number)) {
             out.append(number.isNaN() ? "##NaN" : number > 0 ? "##Inf" : "##-Inf");
         } else {

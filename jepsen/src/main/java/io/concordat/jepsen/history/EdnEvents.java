@@ -62,7 +62,7 @@ final class EdnEvents {
             flaw = in.expected("a value for every key of a map");
         }
         in.next();
-        if (EventCollector.isOfClient(fields)) {
+        if (events.isOfClient(fields)) {
             String type = EventCollector.name(fields.get("type"));
             if (flaw != null && !type.equals("fail") && !type.equals("info")) {
                 throw flaw;

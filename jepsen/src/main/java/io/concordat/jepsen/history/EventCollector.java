@@ -16,15 +16,18 @@ import org.jspecify.annotations.Nullable;
 /** Collects the events of a file within a limit of memory, and adds the line to every error. */
 final class EventCollector {
     /** The fields of an event that have a meaning. */
-    static final Set<String> FIELDS = Set.of("process", "type", "f", "value", "key", "time");
+    static final Set<String> FIELDS = Set.of("process", "type", "f", "value", "key", "time", "index");
 
     /** An operation, its copies, and what the checker keeps for it. */
-    private static final int OPERATION_BYTES = 300;
+    private static final int OPERATION_BYTES = 340;
 
     private final HistoryBuilder builder;
     private final List<Operation> failed = new ArrayList<>();
     private final Map<String, String> names = new HashMap<>();
+    private final EventPlaces places = new EventPlaces();
+    private final UnnamedProcesses unnamed = new UnnamedProcesses();
     private final long limitBytes;
+    private boolean withoutProcesses;
     private long bytes;
     private int calls;
     private String declaredObject = "";
@@ -35,21 +38,31 @@ final class EventCollector {
     }
 
     /** False for the nemesis and for other processes that only leave markers. */
-    static boolean isOfClient(Map<String, @Nullable Object> fields) {
+    boolean isOfClient(Map<String, @Nullable Object> fields) {
         Object process = fields.get("process");
         return process instanceof Long
+                || (withoutProcesses && process == null)
                 || !(name(process).equals("nemesis") || name(fields.get("type")).equals("info"));
     }
 
     void accept(Map<String, @Nullable Object> fields, long line) {
-        if (!fields.containsKey("process") && !fields.containsKey("f")) {
+        if (!fields.containsKey("process") && !fields.containsKey("f") && !fields.containsKey("type")) {
             throw new MalformedHistoryException("line " + line
                     + ": expected an event with :process, :type, :f and :value, not a map with other keys");
         }
-        if (!(fields.get("process") instanceof Long process)) {
-            throw expected("a number or :nemesis as :process", fields.get("process"), line);
+        Object named = fields.get("process");
+        withoutProcesses |= calls == 0 && named == null;
+        if (withoutProcesses ? named != null : !(named instanceof Long)) {
+            throw expected(
+                    withoutProcesses ? "no :process, as in the first event" : "a number or :nemesis as :process",
+                    named,
+                    line);
         }
         HistoryEvent.Type type = type(fields.get("type"), line);
+        Long process = withoutProcesses ? unnamed.processOf(type, fields, line) : (Long) named;
+        if (process == null) {
+            return;
+        }
         Object f = fields.get("f");
         if (f == null && type == HistoryEvent.Type.INVOKE && !isTransaction(fields.get("value"))) {
             throw expected("the name of an operation as :f", null, line);
@@ -62,7 +75,8 @@ final class EventCollector {
                         fields.get("value"),
                         fields.get("key"),
                         fields.get("time") instanceof Long time ? time : -1),
-                line);
+                line,
+                fields.get("index") instanceof Long index ? index : -1);
     }
 
     /** Elle does not look at :f, so its files may lack it. */
@@ -71,6 +85,10 @@ final class EventCollector {
     }
 
     void accept(HistoryEvent event, long line) {
+        accept(event, line, -1);
+    }
+
+    private void accept(HistoryEvent event, long line, long index) {
         if (event.type() == HistoryEvent.Type.INVOKE) {
             calls++;
             bytes += OPERATION_BYTES + size(event.key()) + size(event.value());
@@ -83,6 +101,9 @@ final class EventCollector {
         }
         try {
             builder.accept(event);
+            if (builder.positions() > places.events()) {
+                places.add(line, index);
+            }
         } catch (MalformedHistoryException e) {
             throw new MalformedHistoryException(
                     "line " + line + ": " + SafeText.excerpt(String.valueOf(e.getMessage())));
@@ -108,7 +129,7 @@ final class EventCollector {
             throw new MalformedHistoryException("no client has called an operation in it (read as " + format + ")"
                     + (format.equals("log") ? "; EDN and JSON must have no other text before the events" : ""));
         }
-        return new Recording(builder.finish(), failed, format, declaredObject);
+        return new Recording(builder.finish(), failed, format, declaredObject, places);
     }
 
     static HistoryEvent.Type type(@Nullable Object type, long line) {

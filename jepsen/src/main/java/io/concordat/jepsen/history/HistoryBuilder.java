@@ -65,6 +65,11 @@ public final class HistoryBuilder {
         }
     }
 
+    /** How many events have a position. A failure has none. */
+    int positions() {
+        return position;
+    }
+
     private void call(HistoryEvent event) {
         Integer before = open.put(event.process(), operations.size());
         if (before != null) {

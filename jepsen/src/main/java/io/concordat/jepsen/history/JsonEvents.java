@@ -86,7 +86,7 @@ final class JsonEvents {
                 in.skipChildren();
             }
         }
-        if (EventCollector.isOfClient(fields)) {
+        if (events.isOfClient(fields)) {
             events.accept(fields, line);
         }
     }

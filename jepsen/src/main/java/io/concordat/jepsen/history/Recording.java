@@ -8,8 +8,10 @@ public final class Recording {
     private final List<Operation> failed;
     private final String format;
     private final String declaredObject;
+    private final EventPlaces places;
 
-    Recording(History history, List<Operation> failed, String format, String declaredObject) {
+    Recording(History history, List<Operation> failed, String format, String declaredObject, EventPlaces places) {
+        this.places = places;
         this.declaredObject = declaredObject;
         this.history = history;
         this.failed = List.copyOf(failed);
@@ -34,5 +36,15 @@ public final class Recording {
     /** "edn", "json", "log" or "calls". */
     public String format() {
         return format;
+    }
+
+    /** The line in which the event at {@link Operation#called} or {@link Operation#returned} begins; -1 for none. */
+    public long line(int position) {
+        return places.line(position);
+    }
+
+    /** The {@code :index} of an event, as in {@link #line}; -1 when it has none. */
+    public long index(int position) {
+        return places.index(position);
     }
 }

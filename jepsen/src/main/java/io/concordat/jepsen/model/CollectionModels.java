@@ -86,7 +86,7 @@ public final class CollectionModels {
         public @Nullable Set<Object> step(Set<Object> state, Operation operation) {
             Object argument = operation.argument();
             switch (operation.f()) {
-                case "add" -> {
+                case "add", "broadcast" -> {
                     Set<Object> more = new HashSet<>(state);
                     return more.add(operation.present(argument)) ? more : state;
                 }

@@ -16,8 +16,8 @@ import io.concordat.jepsen.model.RegisterModels.KeyValue;
 import io.concordat.jepsen.model.RegisterModels.MultiRegister;
 import io.concordat.jepsen.model.RegisterModels.Register;
 import io.concordat.jepsen.model.internal.Bank;
+import io.concordat.jepsen.model.internal.Broadcast;
 import io.concordat.jepsen.model.internal.Transactions;
-import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The models by name. */
@@ -49,10 +50,11 @@ public final class Models {
             "list-append",
             "rw-register",
             "bank",
-            "strict-bank");
+            "strict-bank",
+            "broadcast");
 
     private static final Set<String> ONE_START =
-            Set.of("owner-mutex", "fenced-mutex", "rw-lock", "fifo-queue", "stack", "list-append");
+            Set.of("owner-mutex", "fenced-mutex", "rw-lock", "fifo-queue", "stack", "list-append", "broadcast");
 
     private Models() {}
 
@@ -60,7 +62,7 @@ public final class Models {
      * @param notation decides the value a register begins with: 0, but none in log lines
      * @param initial EDN: a register's or counter's value, a multi-register's map, a semaphore's number of permits, a
      *     set; {:value v :min a :max b} of a bounded counter, {:burst b :per-token-nanos n} of a limiter,
-     *     {:total t :negative-balances? b} of a bank; null for the usual one
+     *     {:total t :negative-balances? b :accounts [a b]} of a bank; null for the usual one
      * @throws MalformedHistoryException when there is no such model, or it cannot begin so
      */
     public static Model<?> named(String name, Notation notation, @Nullable String initial) {
@@ -95,14 +97,19 @@ public final class Models {
             case "fifo-queue" -> new QueueOrStack(true);
             case "stack" -> new QueueOrStack(false);
             case "set" -> new ElementSet(elements(value));
+            case "broadcast" -> new Broadcast();
             case "list-append" -> Transactions.listAppend();
             case "rw-register" -> Transactions.registers(value == null ? HistoryBuilder.ABSENT : value);
             case "bank", "strict-bank" -> {
-                Start start = new Start(value instanceof Long ? Map.of(Keyword.of("total"), value) : value);
-                start.allows("total", "negative-balances?");
+                Start start = new Start(value instanceof Number ? Map.of(Keyword.of("total"), value) : value);
+                start.allows("total", "negative-balances?", "accounts");
                 Object total = start.find("total");
+                Object accounts = start.find("accounts");
                 yield new Bank(
-                        total == null ? null : BigInteger.valueOf(number(total)),
+                        total == null ? null : Bank.amount(total).orElseThrow(() -> begins("a number", total)),
+                        accounts == null
+                                ? null
+                                : elements(accounts).stream().map(Bank::account).collect(Collectors.toSet()),
                         start.flag("negative-balances?"),
                         name.equals("strict-bank"));
             }

@@ -3,7 +3,6 @@ package io.concordat.jepsen.run;
 import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Html;
 import io.concordat.jepsen.check.Verdict;
-import io.concordat.jepsen.check.ViolationPage;
 import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.HistoryEvent;
 import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
@@ -51,10 +50,9 @@ final class ReportPage {
                 result.seconds(),
                 plan.seed());
         nemeses();
-        if (result.window() != null) {
-            out.add("<h2>The violation</h2>\n");
-            ViolationPage.write(result.window(), out);
-        }
+        new RunHistory(result.history(), result.faults())
+                .explain(result.judgement(), result.window())
+                .ifPresent(explanation -> explanation.write(out.add("<h2>The violation</h2>\n")));
         diagrams();
         if (!result.clientErrors().isEmpty()) {
             out.add("<h2>Errors that clients received</h2>\n<table id=\"client-errors\">\n");

@@ -5,6 +5,7 @@ import io.concordat.files.HeapBudget;
 import io.concordat.jepsen.check.Checker;
 import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
+import io.concordat.jepsen.check.Explanation;
 import io.concordat.jepsen.check.SearchBudget;
 import io.concordat.jepsen.check.Verdict;
 import io.concordat.jepsen.check.Window;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -233,7 +235,7 @@ public final class TestRun {
                 ? Window.find(judgement.decisive().problem(), SearchBudget.of(limit))
                         .orElse(null)
                 : null;
-        List<String> violations = violations(judgement, end);
+        List<String> violations = violations(new RunHistory(events, log.faults()).explain(judgement, window), end);
         List<String> names =
                 plan.nemeses().stream().map(s -> s.nemesis().name()).distinct().toList();
         Map<String, FaultImpact.Count> counts =
@@ -265,13 +267,9 @@ public final class TestRun {
                 (System.nanoTime() - began) / 1e9);
     }
 
-    private List<String> violations(Judgement judgement, FinalChecks.Findings end) {
+    private List<String> violations(Optional<Explanation> explanation, FinalChecks.Findings end) {
         List<String> found = new ArrayList<>();
-        if (judgement.decisive() != null && judgement.decisive().verdict() instanceof Verdict.Invalid invalid) {
-            found.add("the history is not linearizable: no order explains ["
-                    + invalid.culprit().describe() + "]"
-                    + (invalid.reason().isEmpty() ? "" : ", " + invalid.reason()));
-        }
+        explanation.ifPresent(why -> found.add("the history is not linearizable: " + why.summary()));
         workload.violation().ifPresent(found::add);
         if (end.statesDiffer()) {
             found.add("the nodes' states differ at index " + end.index() + ": " + end.hashes());

@@ -6,7 +6,6 @@ import io.concordat.jepsen.check.SearchAlgorithm.Decider;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.History.Notation;
 import io.concordat.jepsen.history.HistoryBuilder;
-import io.concordat.jepsen.model.Models;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -37,7 +36,7 @@ class EnginesAgreeTest {
 
     static Stream<Arguments> workloads() {
         List<Arguments> all = new ArrayList<>();
-        Models.NAMES.forEach(name -> all.add(Arguments.of(name, GeneratedWorkloads.named(name))));
+        GeneratedWorkloads.NAMES.forEach(name -> all.add(Arguments.of(name, GeneratedWorkloads.named(name))));
         all.add(Arguments.of("counter with unit answers", GeneratedWorkloads.unitCounter()));
         all.add(Arguments.of("counter with blind units", GeneratedWorkloads.blindCounter()));
         all.add(Arguments.of("register with unique values", GeneratedWorkloads.uniqueRegister()));
@@ -48,7 +47,7 @@ class EnginesAgreeTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("workloads")
     <S> void withBruteForce(String name, GeneratedWorkload<S> workload) {
-        int histories = Math.max(100, (HISTORIES - 1) / (Models.NAMES.size() + 4) + 1);
+        int histories = Math.max(100, (HISTORIES - 1) / (GeneratedWorkloads.NAMES.size() + 4) + 1);
         for (int i = 0; i < histories; i++) {
             compare(name, workload, SEED * 1_000_000_007L + i);
         }

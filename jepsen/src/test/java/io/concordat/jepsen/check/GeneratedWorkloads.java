@@ -13,13 +13,14 @@ import io.concordat.jepsen.model.LockModels.OwnedMutex;
 import io.concordat.jepsen.model.LockModels.ReadWriteLock;
 import io.concordat.jepsen.model.LockModels.Semaphore;
 import io.concordat.jepsen.model.Model;
+import io.concordat.jepsen.model.Models;
 import io.concordat.jepsen.model.RegisterModels.KeyValue;
 import io.concordat.jepsen.model.RegisterModels.MultiRegister;
 import io.concordat.jepsen.model.RegisterModels.Register;
 import io.concordat.jepsen.model.internal.Bank;
 import io.concordat.jepsen.model.internal.PersistentMap;
 import io.concordat.jepsen.model.internal.Transactions;
-import java.math.BigInteger;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A workload for each model. */
 public final class GeneratedWorkloads {
+    /** The models that ask for linearizability. */
+    static final List<String> NAMES =
+            Models.NAMES.stream().filter(name -> !name.equals("broadcast")).toList();
+
     private static final int VALUES = 4;
 
     private GeneratedWorkloads() {}
@@ -192,7 +197,7 @@ public final class GeneratedWorkloads {
     /** Two banks with different totals, so that the answer of one is wrong for the other. */
     private static GeneratedWorkload<Bank.Books> bank(boolean strict) {
         return new Simple<>(
-                new Bank(null, true, strict),
+                new Bank(null, null, true, strict),
                 (r, c) -> {
                     Map<Object, Object> transfer = new java.util.LinkedHashMap<>();
                     boolean forth = r.nextBoolean();
@@ -203,7 +208,7 @@ public final class GeneratedWorkloads {
                     return r.nextInt(3) > 0 ? new Call("read", null, total) : new Call("transfer", transfer, total);
                 },
                 (s, call) -> {
-                    long b = s.balances().getOrDefault("b", BigInteger.ZERO).longValue();
+                    long b = s.balances().getOrDefault("b", BigDecimal.ZERO).longValue();
                     long total = (Long) java.util.Objects.requireNonNull(call.key());
                     return call.f().equals("read")
                             ? new java.util.TreeMap<>(Map.of(Keyword.of("a"), total - b, Keyword.of("b"), b))

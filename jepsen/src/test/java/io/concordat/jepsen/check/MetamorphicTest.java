@@ -8,7 +8,6 @@ import io.concordat.jepsen.history.History.Notation;
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Operation.Interval;
-import io.concordat.jepsen.model.Models;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +23,7 @@ class MetamorphicTest {
     private static final int HISTORIES = Boolean.getBoolean("concordat.nightly") ? 60 : 12;
 
     static Stream<String> models() {
-        return Models.NAMES.stream();
+        return GeneratedWorkloads.NAMES.stream();
     }
 
     @ParameterizedTest

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
-import io.concordat.jepsen.check.internal.Anomalies;
 import io.concordat.jepsen.check.internal.Anomaly;
+import io.concordat.jepsen.check.internal.TransactionDecider;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.History.Notation;
 import io.concordat.jepsen.history.HistoryBuilder;
@@ -46,7 +46,7 @@ class TransactionsTest {
             G1c                | 2 | [:append 0 1] [:r 1 [1]] / [:append 1 1] [:r 0 [1]]
             G-single           | 2 | [:append 0 1] [:append 1 1] / [:r 0 [1]] [:r 1 nil]
             G2-item            | 2 | [:r 0 []] [:append 1 1] / [:r 1 []] [:append 0 1]
-            G2-item            | 2 | [:r 0 []] [:append 0 1] / [:r 0 []] [:append 0 2]
+            lost-update        | 2 | [:r 0 []] [:append 0 1] / [:r 0 []] [:append 0 2]
             G0-realtime        | 2 | [:append 0 1]; [:append 0 2]; [:r 0 [2 1]]
             G-single-realtime  | 2 | [:append 0 1]; [:r 5 []]; [:r 5 []]; [:r 0 []]
             G1a                | 0 | [:append 0 1] / [:r 0 [1 2]]
@@ -56,9 +56,12 @@ class TransactionsTest {
             incompatible-order | 0 | [:append 0 1] / [:append 0 2] / [:r 0 [1]] / [:r 0 [2]]
             torn-append        | 0 | [:append 0 1] [:append 0 2] / [:r 0 [2]]
             G-single-realtime  | 2 | [:w 0 1]; [:w 0 2]; [:r 0 1]
-            G2-item            | 2 | [:w 0 1]; [:r 0 1] [:w 0 2] / [:r 0 1] [:w 0 3]
+            lost-update        | 2 | [:w 0 1]; [:r 0 1] [:w 0 2] / [:r 0 1] [:w 0 3]
             G1b                | 0 | [:w 0 1] [:w 0 2] / [:r 0 1]
-            internal           | 0 | [:r 0 1] [:w 0 1]
+            future-read        | 0 | [:r 0 1] [:w 0 1]
+            internal           | 0 | [:w 0 1] / [:r 0 nil] [:r 0 1]
+            G-nonadjacent      | 4 | [:w 0 1] / [:w 1 1] / [:r 0 1] [:r 1 nil] / [:r 1 1] [:r 0 nil]
+            no-write-order     | 0 | [:w 0 1] [:w 1 1] / [:w 0 2] [:w 1 2] / [:r 0 1] [:r 1 2]
             """)
     void anAnomalyHasItsNameAndItsShortestCycle(String name, int length, String transactions) throws IOException {
         StringBuilder text = new StringBuilder();
@@ -73,8 +76,7 @@ class TransactionsTest {
         Interpretation read = Interpretation.builder(HistoryFile.load(new StringReader(text.toString())))
                 .build();
         assertThat(read.judge(budget()).validity()).isEqualTo(Validity.INVALID);
-        Anomaly anomaly =
-                Anomalies.find(read.model(), read.history().operations()).orElseThrow();
+        Anomaly anomaly = anomalies(read.judge(budget()).decisive().problem()).get(0);
         assertThat(anomaly.name()).isEqualTo(name);
         assertThat(anomaly.cycle()).hasSize(length);
     }
@@ -107,9 +109,13 @@ class TransactionsTest {
             assertThat(problem.fault(valid.order())).as("seed %s", seed).isEmpty();
             return "valid";
         }
-        return Anomalies.find(workload.model(), problem.operations())
-                .map(Anomaly::name)
-                .orElse("refuted by the search");
+        return anomalies(problem).get(0).name();
+    }
+
+    static List<Anomaly> anomalies(Problem<?> problem) {
+        List<Anomaly> found = new ArrayList<>();
+        new TransactionDecider().decide(problem, budget(), List.of(), found::add);
+        return found;
     }
 
     /** One read gets values that were written to its key at some time. */

@@ -12,7 +12,6 @@ import io.concordat.jepsen.history.HistoryEvent;
 import io.concordat.jepsen.history.HistoryFile;
 import io.concordat.jepsen.history.HistoryWriter;
 import io.concordat.jepsen.history.Recording;
-import io.concordat.jepsen.model.Models;
 import java.io.IOException;
 import java.io.StringReader;
 import java.math.BigDecimal;
@@ -39,7 +38,7 @@ class WrittenHistoriesTest {
     private static final long SEED = Long.getLong("concordat.fuzz.seed", 1) * 1_000;
 
     static List<String> models() {
-        return Models.NAMES;
+        return GeneratedWorkloads.NAMES;
     }
 
     @ParameterizedTest

@@ -1,19 +1,32 @@
 package io.concordat.jepsen.check.internal;
 
+import io.concordat.jepsen.check.Verdict;
+import io.concordat.jepsen.history.Edn;
+import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.internal.SafeText;
-import java.util.Comparator;
+import io.concordat.jepsen.model.internal.IsolationLevel;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A proof that transactions are not strictly serializable.
+ * One reason why a history is invalid.
  *
- * @param name as in Adya's thesis (1999) and in Elle
- * @param cycle each transaction must precede the next, and the last one the first; empty when one read is the proof
+ * @param name for transactions, as in Adya's thesis (1999) and in Elle; empty for other models
+ * @param breaks the weakest level that it rules out; null for other models
+ * @param explanation sentences that call the operations A, B, C and so on
+ * @param operations the one that is blamed comes first
+ * @param cycle why each of the operations precedes the next, and the last one the first; may be empty
  */
-public record Anomaly(String name, Operation culprit, String explanation, List<Dependency> cycle) {
+public record Anomaly(
+        String name,
+        @Nullable IsolationLevel breaks,
+        String explanation,
+        List<Operation> operations,
+        List<Dependency> cycle) {
     /** Why one transaction must precede another. */
     public enum Relation {
         /** The second updates a key after the first did. */
@@ -30,33 +43,43 @@ public record Anomaly(String name, Operation culprit, String explanation, List<D
         }
     }
 
-    /** {@code reason} completes the sentence "The transaction precedes the next one, because". */
-    public record Dependency(Operation transaction, Relation relation, String reason) {}
+    /**
+     * The label of an edge between transactions.
+     *
+     * @param timed whether it holds only if the database respects real time
+     * @param reason completes the sentence "The transaction precedes the next one, because"
+     */
+    public record Dependency(Relation relation, @Nullable Object key, boolean timed, Supplier<String> reason) {}
 
-    static Anomaly of(String name, Operation culprit, String explanation) {
-        return new Anomaly(name, culprit, explanation, List.of());
+    public static Anomaly of(String explanation, Operation... operations) {
+        return new Anomaly("", null, explanation, List.of(operations), List.of());
     }
 
-    static Anomaly of(List<Dependency> cycle) {
-        long antiDependencies = count(cycle, Relation.RW);
-        String name = antiDependencies > 1
-                ? "G2-item"
-                : antiDependencies == 1 ? "G-single" : count(cycle, Relation.WR) > 0 ? "G1c" : "G0";
-        Operation last = cycle.stream()
-                .map(Dependency::transaction)
-                .max(Comparator.comparing(Operation::required).thenComparingInt(Operation::returned))
-                .orElseThrow();
-        String path = cycle.stream()
-                .map(d -> "(" + SafeText.excerpt(d.transaction.describe()) + ") -" + d.relation.word() + "-> ")
-                .collect(Collectors.joining());
-        return new Anomaly(
-                count(cycle, Relation.REALTIME) > 0 ? name + "-realtime" : name,
-                last,
-                "a cycle of dependencies: " + path + "the first",
-                List.copyOf(cycle));
+    /** What the explanation calls the operation at this position. */
+    public static String letter(int position) {
+        return Character.toString('A' + position % 26) + (position < 26 ? "" : String.valueOf(position / 26));
     }
 
-    private static long count(List<Dependency> cycle, Relation relation) {
-        return cycle.stream().filter(d -> d.relation == relation).count();
+    /** A value for use in an explanation. */
+    public static String text(@Nullable Object value) {
+        return SafeText.excerpt(Edn.write(HistoryBuilder.ABSENT.equals(value) ? null : value));
+    }
+
+    public Operation culprit() {
+        return operations.get(0);
+    }
+
+    /** The explanation and its operations in one line. */
+    public String line(Function<Operation, String> describe) {
+        StringBuilder line = new StringBuilder(name.isEmpty() ? "" : name + ": ").append(explanation);
+        for (int i = 0; i < operations.size(); i++) {
+            line.append(i == 0 ? " " : "; ").append(letter(i)).append(" is ").append(describe.apply(operations.get(i)));
+        }
+        return line.toString();
+    }
+
+    /** The same as a verdict, which has room for one operation only. */
+    public Verdict verdict(Operation last, String engine) {
+        return new Verdict.Invalid(last, line(o -> SafeText.excerpt(o.describe())), engine);
     }
 }

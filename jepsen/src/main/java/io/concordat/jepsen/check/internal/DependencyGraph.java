@@ -2,111 +2,143 @@ package io.concordat.jepsen.check.internal;
 
 import io.concordat.jepsen.check.internal.Anomaly.Dependency;
 import io.concordat.jepsen.check.internal.Anomaly.Relation;
+import io.concordat.jepsen.check.internal.Digraph.Edge;
 import io.concordat.jepsen.history.Operation;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
- * Which transactions must precede which. A dependency on all transactions from some point on leads to a junction, a
- * node without a transaction, so that the graph grows linearly with the history. Not thread-safe.
+ * Which transactions must precede which. A dependency on many transactions leads to a junction, a node without a
+ * transaction, so that the graph grows linearly with the history. Not thread-safe.
+ *
+ * <p>The transactions have the lowest numbers, and the junctions follow. In {@link #withSnapshots}, the nodes at which
+ * the transactions start come last.
  */
 final class DependencyGraph {
-    /** A short cycle is easier to read. So many nodes of the first cycle are tried as the start of a shorter one. */
-    private static final int STARTS = 16;
+    private static final Dependency EARLIER =
+            new Dependency(Relation.REALTIME, null, true, () -> "it returned before the next one was called");
+    private static final Dependency RUNS = new Dependency(Relation.REALTIME, null, false, String::new);
 
-    private static final class Node {
-        final @Nullable Operation transaction;
-        final List<Edge> out = new ArrayList<>(2);
-        int waitsFor;
+    private final List<Operation> transactions;
+    private final Map<Integer, Integer> byId = new HashMap<>();
+    private final List<Edge> edges = new ArrayList<>();
+    private int size;
 
-        Node(@Nullable Operation transaction) {
-            this.transaction = transaction;
-        }
-    }
-
-    /** An edge that leaves a junction continues the dependency that led there. */
-    private record Edge(Node from, Node to, Relation relation, Supplier<String> reason) {}
-
-    private final List<Node> nodes = new ArrayList<>();
-    private final Map<Integer, Node> byId = new HashMap<>();
-
-    /** @param transactions those that certainly took effect, in the order of their calls */
+    /** Takes the transactions that certainly took effect, in the order of their calls. */
     DependencyGraph(List<Operation> transactions) {
-        for (Operation transaction : transactions) {
-            byId.put(transaction.id(), add(transaction));
-        }
+        this.transactions = transactions;
+        transactions.forEach(transaction -> byId.put(transaction.id(), size++));
+        Sequence byCall = new Sequence(transactions, Relation.REALTIME);
+        transactions.forEach(transaction -> byCall.follow(transaction, transaction.returned(), EARLIER));
     }
 
-    private Node add(@Nullable Operation transaction) {
-        Node node = new Node(transaction);
-        nodes.add(node);
-        return node;
+    int node(Operation transaction) {
+        return Objects.requireNonNull(byId.get(transaction.id()));
     }
 
-    private Node node(Operation transaction) {
-        Node node = byId.get(transaction.id());
-        if (node == null) {
-            throw new IllegalArgumentException("not in the graph: " + transaction.describe());
+    /** The node at which the transaction of {@code node} takes its snapshot. */
+    int start(int node) {
+        return size + node;
+    }
+
+    boolean isJunction(int node) {
+        return node >= transactions.size() && node < size;
+    }
+
+    Operation transaction(int node) {
+        return transactions.get(node % size);
+    }
+
+    /** The transactions in the order in which they commit. */
+    List<Operation> commits(int[] order) {
+        return IntStream.of(order)
+                .filter(node -> node < transactions.size())
+                .mapToObj(transactions::get)
+                .toList();
+    }
+
+    /** A guess at when a node took effect, in half positions. A junction comes as early as it can. */
+    long likelyTime(int node) {
+        if (isJunction(node)) {
+            return -1;
         }
-        return node;
+        Operation o = transaction(node);
+        return (long) o.called() + (o.required() ? o.returned() : o.called());
     }
 
     /** No transaction depends on itself. */
-    void depend(Operation first, Operation second, Relation relation, Supplier<String> reason) {
+    void depend(Operation first, Operation second, Dependency why) {
         if (first.id() != second.id()) {
-            link(node(first), node(second), relation, reason);
+            edges.add(new Edge(node(first), node(second), why));
         }
     }
 
-    private static void link(Node from, Node to, Relation relation, Supplier<String> reason) {
-        from.out.add(new Edge(from, to, relation, reason));
+    /** A new junction that follows a write and all reads of it. */
+    int afterReads(Operation writer, List<Operation> readers) {
+        Dependency read = new Dependency(Relation.RW, null, false, String::new);
+        edges.add(new Edge(node(writer), size, RUNS));
+        readers.forEach(reader -> edges.add(new Edge(node(reader), size, read)));
+        return size++;
+    }
+
+    Digraph all() {
+        return new Digraph(size, edges);
+    }
+
+    /**
+     * Splits each transaction into a start, where it reads, and a commit, where it writes. Only the cycles without two
+     * rw edges in a row remain, which are those that snapshot isolation forbids.
+     */
+    Digraph withSnapshots(Digraph graph) {
+        List<Edge> split = new ArrayList<>();
+        for (int node = 0; node < transactions.size(); node++) {
+            split.add(new Edge(start(node), node, RUNS));
+        }
+        for (Edge edge : graph.edges()) {
+            boolean missed = edge.why().relation() == Relation.RW;
+            split.add(new Edge(
+                    missed && !isJunction(edge.from()) ? start(edge.from()) : edge.from(),
+                    !missed && !isJunction(edge.to()) ? start(edge.to()) : edge.to(),
+                    edge.why()));
+        }
+        return new Digraph(size + transactions.size(), split);
+    }
+
+    /** False for an edge that continues a dependency from a junction, or leads from a start to its commit. */
+    boolean beginsDependency(Edge edge) {
+        return !isJunction(edge.from()) && edge.from() != start(edge.to());
     }
 
     /** Transactions in the order of their calls, on whose tail another transaction can depend at once. */
     final class Sequence {
         private final List<Operation> members;
-        private final Relation relation;
-        private final List<Node> junctions = new ArrayList<>();
-        private final Map<Integer, Integer> positions = new HashMap<>();
+        private final int firstJunction = size;
 
         Sequence(List<Operation> members, Relation relation) {
             this.members = members;
-            this.relation = relation;
+            Dependency continued = new Dependency(relation, null, relation == Relation.REALTIME, String::new);
             for (Operation member : members) {
-                Node junction = add(null);
-                link(junction, node(member), relation, String::new);
-                if (!junctions.isEmpty()) {
-                    link(junctions.get(junctions.size() - 1), junction, relation, String::new);
+                edges.add(new Edge(size, node(member), continued));
+                if (size > firstJunction) {
+                    edges.add(new Edge(size - 1, size, continued));
                 }
-                positions.put(member.id(), junctions.size());
-                junctions.add(junction);
+                size++;
             }
-        }
-
-        boolean contains(Operation transaction) {
-            return positions.containsKey(transaction.id());
         }
 
         /** {@code first} precedes all other members that were called after the event {@code position}. */
-        void follow(Operation first, int position, Supplier<String> reason) {
+        void follow(Operation first, int position, Dependency why) {
             int from = firstCalledAfter(position);
-            for (int own = positions.getOrDefault(first.id(), -1); from <= own; from++) {
-                depend(first, members.get(from), relation, reason);
+            int own = firstCalledAfter(first.called()) - 1;
+            while (from <= own && members.get(own).id() == first.id()) {
+                depend(first, members.get(from++), why);
             }
             if (from < members.size()) {
-                link(node(first), junctions.get(from), relation, reason);
+                edges.add(new Edge(node(first), firstJunction + from, why));
             }
         }
 
@@ -123,103 +155,5 @@ final class DependencyGraph {
             }
             return low;
         }
-    }
-
-    /** Adds the order of time, and returns a cycle. One that needs no time is the worse anomaly, so it comes first. */
-    Optional<Anomaly> cycleWithTime() {
-        Optional<Anomaly> timeless = cycle();
-        if (timeless.isPresent()) {
-            return timeless;
-        }
-        List<Operation> all = transactions(nodes);
-        Sequence byCall = new Sequence(all, Relation.REALTIME);
-        all.forEach(o -> byCall.follow(o, o.returned(), () -> "it returned before the next one was called"));
-        return cycle();
-    }
-
-    /** An order that respects every dependency. It lacks the transactions on and behind a cycle. */
-    List<Operation> order() {
-        return transactions(sorted());
-    }
-
-    private static List<Operation> transactions(List<Node> nodes) {
-        List<Operation> found = new ArrayList<>();
-        for (Node node : nodes) {
-            if (node.transaction != null) {
-                found.add(node.transaction);
-            }
-        }
-        return found;
-    }
-
-    /** Kahn's algorithm. Afterwards the nodes that still wait are those on and behind a cycle. */
-    private List<Node> sorted() {
-        nodes.forEach(node -> node.waitsFor = 0);
-        nodes.forEach(node -> node.out.forEach(edge -> edge.to.waitsFor++));
-        List<Node> sorted =
-                new ArrayList<>(nodes.stream().filter(n -> n.waitsFor == 0).toList());
-        for (int i = 0; i < sorted.size(); i++) {
-            for (Edge edge : sorted.get(i).out) {
-                if (--edge.to.waitsFor == 0) {
-                    sorted.add(edge.to);
-                }
-            }
-        }
-        return sorted;
-    }
-
-    private Optional<Anomaly> cycle() {
-        if (sorted().size() == nodes.size()) {
-            return Optional.empty();
-        }
-        // Every waiting node waits for another one, so a walk backwards must reach a cycle.
-        Map<Node, Node> waitsFor = new LinkedHashMap<>();
-        for (Node node : nodes) {
-            if (node.waitsFor > 0) {
-                node.out.forEach(edge -> waitsFor.putIfAbsent(edge.to, node));
-            }
-        }
-        Node start = waitsFor.keySet().iterator().next();
-        Set<Node> visited = new HashSet<>();
-        while (visited.add(start)) {
-            start = waitsFor.getOrDefault(start, start);
-        }
-        return shortestThrough(start).stream()
-                .filter(edge -> edge.from.transaction != null)
-                .limit(STARTS)
-                .map(edge -> dependencies(shortestThrough(edge.from)))
-                .min(Comparator.comparingInt(List::size))
-                .map(Anomaly::of);
-    }
-
-    private static List<Dependency> dependencies(List<Edge> edges) {
-        List<Dependency> cycle = new ArrayList<>();
-        for (Edge edge : edges) {
-            if (edge.from.transaction != null) {
-                cycle.add(new Dependency(edge.from.transaction, edge.relation, edge.reason.get()));
-            }
-        }
-        Dependency first = Collections.min(
-                cycle, Comparator.comparingInt(d -> d.transaction().called()));
-        Collections.rotate(cycle, -cycle.indexOf(first));
-        return cycle;
-    }
-
-    /** Breadth first from a node on a cycle. Junctions do not count as steps. */
-    private static List<Edge> shortestThrough(Node start) {
-        Map<Node, Edge> reachedBy = new HashMap<>();
-        Deque<Edge> next = new ArrayDeque<>(start.out);
-        while (!reachedBy.containsKey(start)) {
-            Edge edge = next.removeFirst();
-            if (reachedBy.putIfAbsent(edge.to, edge) == null) {
-                edge.to.out.forEach(edge.to.transaction == null ? next::addFirst : next::addLast);
-            }
-        }
-        List<Edge> path = new ArrayList<>();
-        for (Edge edge = reachedBy.remove(start); edge != null; edge = reachedBy.remove(edge.from)) {
-            path.add(edge);
-        }
-        Collections.reverse(path);
-        return path;
     }
 }

@@ -1,146 +1,180 @@
 package io.concordat.jepsen.check.internal;
 
+import static io.concordat.jepsen.check.internal.Anomaly.text;
+
+import io.concordat.jepsen.check.internal.Anomaly.Dependency;
 import io.concordat.jepsen.check.internal.Anomaly.Relation;
 import io.concordat.jepsen.check.internal.Updates.Update;
 import io.concordat.jepsen.history.Operation;
-import io.concordat.jepsen.model.internal.MicroOperation;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists to which every element is appended once. The longest read of a key shows the order of its appends, and appends
- * that no read shows follow them in any order. So the dependencies are complete: without an anomaly, every order that
- * respects them explains the history. A version is the length of a list.
+ * that no read shows follow them in any order.
  */
-public final class ListDependencies extends Dependencies {
-    /** The longest read of a key so far. */
-    private static final class Longest {
-        final List<Update> appends = new ArrayList<>();
-        final Set<Object> distinct = new HashSet<>();
-        List<?> elements = List.of();
-        Operation reader;
-
-        Longest(Operation reader) {
-            this.reader = reader;
+final class ListDependencies extends Dependencies {
+    /** The longest read of a key, and its appends without repeated and unknown elements. */
+    private record Longest(List<?> elements, List<Update> appends) {
+        boolean beginsWith(List<?> list) {
+            return elements.subList(0, list.size()).equals(list);
         }
     }
 
-    private final Map<Object, Longest> longest = new LinkedHashMap<>();
+    private final Map<Object, Longest> longest = new HashMap<>();
+    private final boolean snapshots;
 
-    private ListDependencies(List<Operation> transactions, Updates updates) {
-        super(transactions, updates);
-    }
-
-    /** Empty when an element is appended to a key twice. */
-    public static Optional<Dependencies> of(List<Operation> transactions) {
-        return Updates.of(transactions).map(updates -> new ListDependencies(transactions, updates));
+    /** With {@code snapshots}, even appends that nobody read need an order, since their writers must not overlap. */
+    ListDependencies(Updates updates, boolean snapshots) {
+        super(updates);
+        this.snapshots = snapshots;
     }
 
     @Override
-    Optional<Anomaly> read(Operation transaction, MicroOperation read, List<Object> own) {
-        Object key = read.key();
-        List<?> list = read.elements();
-        int version = list.size() - own.size();
-        if (version < 0 || !own.equals(list.subList(version, list.size()))) {
-            return Optional.of(Anomaly.of(
-                    "internal", transaction, reads(key, list) + ", which does not end with its own " + text(own)));
+    void examine(Object key, List<Read> reads) {
+        if (reads.isEmpty()) {
+            return;
         }
-        found(transaction, key, version);
-        return extend(transaction, key, list)
-                .or(() -> version == 0 ? Optional.empty() : visible(transaction, key, list.get(version - 1)));
+        Read fullest = Collections.max(
+                reads, Comparator.comparingInt(read -> read.step().elements().size()));
+        Longest known = new Longest(fullest.step().elements(), appends(fullest));
+        longest.put(key, known);
+        Read previous = null;
+        for (Read read : reads) {
+            List<?> list = read.step().elements();
+            if (!known.beginsWith(list)) {
+                appends(read);
+                int at = Arrays.mismatch(list.toArray(), known.elements.toArray());
+                report(
+                        AnomalyKind.INCOMPATIBLE_ORDER,
+                        read.shows(list.get(at)) + " as element number " + (at + 1) + ", but B read "
+                                + text(known.elements.get(at)) + " there.",
+                        read.transaction(),
+                        fullest.transaction());
+            }
+            for (Object element : read.later()) {
+                if (list.contains(element)) {
+                    reportFuture(read, element);
+                }
+            }
+            checkWithinTransaction(read, previous);
+            previous = read;
+        }
     }
 
-    private Optional<Anomaly> extend(Operation reader, Object key, List<?> list) {
-        Longest known = longest.computeIfAbsent(key, k -> new Longest(reader));
-        int common = Math.min(list.size(), known.elements.size());
-        if (!list.subList(0, common).equals(known.elements.subList(0, common))) {
-            return Optional.of(Anomaly.of(
-                    "incompatible-order",
-                    reader,
-                    reads(key, list) + ", but process " + known.reader.process() + " read " + text(known.elements)
-                            + ", and neither list begins with the other"));
-        }
-        for (Object element : list.subList(common, list.size())) {
-            Optional<Anomaly> unwritten = observe(reader, key, element);
-            if (unwritten.isPresent()) {
-                return unwritten;
+    private void checkWithinTransaction(Read read, @Nullable Read previous) {
+        List<?> list = read.step().elements();
+        int others = list.size() - read.own().size();
+        if (others < 0 || !read.own().equals(list.subList(others, list.size()))) {
+            report(
+                    AnomalyKind.INTERNAL,
+                    read.shows(read.step().value()) + ", which does not end with its own " + text(read.own()) + ".",
+                    read.transaction());
+        } else if (previous != null
+                && previous.transaction().id() == read.transaction().id()) {
+            List<Object> expected = new ArrayList<>(previous.step().elements());
+            expected.addAll(read.own().subList(previous.own().size(), read.own().size()));
+            if (!expected.equals(list)) {
+                report(
+                        AnomalyKind.INTERNAL,
+                        read.shows(read.step().value()) + ", but its earlier steps imply " + text(expected) + ".",
+                        read.transaction());
             }
-            if (!known.distinct.add(element)) {
-                return Optional.of(Anomaly.of("duplicate-elements", reader, reads(key, element) + " twice"));
-            }
-            known.appends.add(Objects.requireNonNull(updates.find(key, element)));
-            known.elements = list;
-            known.reader = reader;
         }
-        return Optional.empty();
+    }
+
+    private List<Update> appends(Read read) {
+        List<Update> appends = new ArrayList<>();
+        Set<Object> seen = new HashSet<>();
+        Operation failed = null;
+        for (Object element : read.step().elements()) {
+            Update append = observe(read, element);
+            if (!seen.add(element)) {
+                report(AnomalyKind.DUPLICATE_ELEMENTS, read.shows(element) + " twice.", read.transaction());
+            } else if (append == null) {
+                failed = failedWriter(read.key(), element);
+            } else {
+                appends.add(append);
+                if (append.index() > 0 && !seen.contains(append.siblings().get(append.index() - 1))) {
+                    report(
+                            AnomalyKind.TORN_APPEND,
+                            read.shows(element) + ", but the element that B appended before it does not precede it.",
+                            read.transaction(),
+                            append.transaction());
+                }
+                if (failed != null) {
+                    report(
+                            AnomalyKind.DIRTY_UPDATE,
+                            read.shows(element) + ", which B appended after an element of C, although C failed.",
+                            read.transaction(),
+                            append.transaction(),
+                            failed);
+                }
+            }
+        }
+        return appends;
     }
 
     @Override
-    void connect(DependencyGraph graph, Object key, Map<Object, List<Operation>> readersByVersion) {
-        Longest known = Objects.requireNonNull(longest.get(key));
+    void connect(DependencyGraph graph, Object key, List<Read> reads) {
+        Longest known = longest.getOrDefault(key, new Longest(List.of(), List.of()));
+        List<Update> appends = known.appends;
+        Map<Object, Integer> versionAfter = new HashMap<>();
+        appends.forEach(append -> versionAfter.put(append.value(), versionAfter.size() + 1));
+        Set<Object> seen = new HashSet<>(versionAfter.keySet());
+        Map<Integer, List<Read>> byVersion = new HashMap<>();
+        for (Read read : reads) {
+            List<?> list = read.step().elements();
+            Object last = list.isEmpty() ? null : list.get(list.size() - 1);
+            readsFrom(graph, read, last);
+            int version = list.isEmpty() ? 0 : versionAfter.getOrDefault(last, -1);
+            if (!known.beginsWith(list)) {
+                seen.addAll(list);
+            } else if (read.own().isEmpty() && version == list.size()) {
+                byVersion.computeIfAbsent(version, v -> new ArrayList<>()).add(read);
+            }
+        }
         List<Operation> unseen = updates.firstUpdates(key).stream()
-                .filter(update -> update.siblings().stream().noneMatch(known.distinct::contains))
+                .filter(update ->
+                        !seen.contains(update.siblings().get(update.siblings().size() - 1)))
                 .map(Update::transaction)
                 .filter(this::isCommitted)
                 .toList();
-        int length = known.appends.size();
-        for (int i = 0; i < length; i++) {
-            Operation writer = known.appends.get(i).transaction();
-            Object element = known.elements.get(i);
+        for (int i = 0; i < appends.size(); i++) {
+            Operation writer = appends.get(i).transaction();
+            Object element = appends.get(i).value();
+            Dependency overwritten = new Dependency(
+                    Relation.WW,
+                    key,
+                    false,
+                    () -> "the next one appended to key " + text(key) + " after its element " + text(element));
             for (Operation next :
-                    i + 1 < length ? List.of(known.appends.get(i + 1).transaction()) : unseen) {
-                graph.depend(
-                        writer,
-                        next,
-                        Relation.WW,
-                        () -> "the next one appended to key " + text(key) + " after its element " + text(element));
+                    i + 1 < appends.size() ? List.of(appends.get(i + 1).transaction()) : unseen) {
+                graph.depend(writer, next, overwritten);
             }
-            for (Operation reader : readersByVersion.getOrDefault(i, List.of())) {
-                graph.depend(
-                        reader,
-                        writer,
-                        Relation.RW,
-                        () -> "it read key " + text(key) + " before the next one appended " + text(element));
-            }
-            for (Operation reader : readersByVersion.getOrDefault(i + 1, List.of())) {
-                graph.depend(
-                        writer,
-                        reader,
-                        Relation.WR,
-                        () -> "the next one read its element " + text(element) + " in key " + text(key));
-            }
+            Dependency missed = new Dependency(
+                    Relation.RW,
+                    key,
+                    false,
+                    () -> "it read key " + text(key) + " before the next one appended " + text(element));
+            readers(byVersion.getOrDefault(i, List.of())).all().forEach(reader -> graph.depend(reader, writer, missed));
         }
-        List<Operation> readersOfAll = readersByVersion.getOrDefault(length, List.of());
-        overwritten(graph, key, readersOfAll, graph.new Sequence(unseen, Relation.RW), -1);
-    }
-
-    /** The appends of one transaction must stand together, in their order. */
-    @Override
-    Optional<Anomaly> withoutCycle() {
-        for (Map.Entry<Object, Longest> entry : longest.entrySet()) {
-            Longest known = entry.getValue();
-            Update previous = null;
-            for (Update append : known.appends) {
-                boolean fits = (previous == null || previous.isLast())
-                        ? append.index() == 0
-                        : append.transaction().id() == previous.transaction().id()
-                                && append.index() == previous.index() + 1;
-                if (!fits) {
-                    return Optional.of(Anomaly.of(
-                            "torn-append",
-                            known.reader,
-                            reads(entry.getKey(), known.elements)
-                                    + ", in which the appends of one transaction are incomplete or out of order"));
-                }
-                previous = append;
-            }
+        DependencyGraph.Sequence later = graph.new Sequence(unseen, Relation.RW);
+        readers(byVersion.getOrDefault(appends.size(), List.of()))
+                .all()
+                .forEach(reader -> later.follow(reader, -1, missed(key)));
+        if (snapshots && unseen.size() > 1) {
+            chains.add(unseen.stream()
+                    .map(o -> new WriteChain(key, o, o, List.of(), graph.afterReads(o, List.of())))
+                    .toList());
         }
-        return Optional.empty();
     }
 }

@@ -17,6 +17,10 @@ final class Updates {
      * @param siblings all values that the transaction gives to this key, in order
      */
     record Update(Operation transaction, int index, List<Object> siblings) {
+        Object value() {
+            return siblings.get(index);
+        }
+
         boolean isLast() {
             return index == siblings.size() - 1;
         }

@@ -1,4 +1,4 @@
-/** Dependencies between transactions, and the anomalies that they show. */
+/** Finds the anomalies of a history, and draws them. */
 @NullMarked
 package io.concordat.jepsen.check.internal;
 

@@ -4,11 +4,16 @@ import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.model.Model;
-import java.math.BigInteger;
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,17 +21,22 @@ import org.jspecify.annotations.Nullable;
  * the same total, and a balance for each account in it. A history does not say how the money was distributed at the
  * start, so the first read decides that.
  *
- * @param total null when the reads decide it
+ * @param total null when the first read decides it
+ * @param accounts those that may hold money; null for any
  * @param overdrafts whether a balance may be negative
  * @param strict whether reads must also show exactly the transfers before them; Jepsen does not check that
  */
-public record Bank(@Nullable BigInteger total, boolean overdrafts, boolean strict) implements Model<Bank.Books> {
+public record Bank(@Nullable BigDecimal total, @Nullable Set<String> accounts, boolean overdrafts, boolean strict)
+        implements Model<Bank.Books> {
+    /** Adding 1 to a number with a huge exponent would fill the heap. */
+    private static final int LARGEST_EXPONENT = 1_000;
+
     /**
      * @param total null before the first read
      * @param balances after the first read, those other than 0; before it, the changes since the start. Only a strict
      *     bank keeps them.
      */
-    public record Books(@Nullable BigInteger total, Map<String, BigInteger> balances) {}
+    public record Books(@Nullable BigDecimal total, Map<String, BigDecimal> balances) {}
 
     @Override
     public Books initial() {
@@ -44,39 +54,72 @@ public record Bank(@Nullable BigInteger total, boolean overdrafts, boolean stric
         if (operation.result() == null) {
             return books;
         }
-        if (objection(operation, total == null ? books.total : total).isPresent()) {
+        BigDecimal expected = total == null ? books.total : total;
+        if (objection(operation).isPresent()
+                || stranger(operation).isPresent()
+                || (expected != null && expected.compareTo(sum(operation)) != 0)) {
             return null;
         }
         Books seen = new Books(sum(operation), strict ? withoutZeros(balances(operation)) : Map.of());
         return books.total == null || books.equals(seen) ? seen : null;
     }
 
-    /** What is wrong with a read that has a result, by itself. Any total is right when {@code expected} is null. */
-    public Optional<String> objection(Operation read, @Nullable BigInteger expected) {
-        Map<String, @Nullable BigInteger> balances = balances(read);
-        for (Map.Entry<String, @Nullable BigInteger> account : balances.entrySet()) {
-            if (account.getValue() == null) {
+    /** What is wrong with a single balance of a read. */
+    public Optional<String> objection(Operation read) {
+        for (Map.Entry<String, @Nullable BigDecimal> account : balances(read).entrySet()) {
+            BigDecimal balance = account.getValue();
+            if (balance == null) {
                 return Optional.of("account " + account.getKey() + " has no balance");
             }
+            if (!overdrafts && balance.signum() < 0) {
+                return Optional.of(
+                        "account " + account.getKey() + " has the negative balance " + balance.toPlainString());
+            }
         }
-        BigInteger sum = sum(read);
-        if (expected != null && !expected.equals(sum)) {
-            return Optional.of("the balances add up to " + sum + ", but the bank holds " + expected);
-        }
-        return withoutZeros(balances).entrySet().stream()
-                .filter(account -> !overdrafts && account.getValue().signum() < 0)
-                .map(account -> "account " + account.getKey() + " has the negative balance " + account.getValue())
+        return Optional.empty();
+    }
+
+    /** An unknown account in which a read shows money. */
+    public Optional<String> stranger(Operation read) {
+        return withoutZeros(balances(read)).keySet().stream()
+                .filter(account -> accounts != null && !accounts.contains(account))
                 .findFirst();
     }
 
+    /** Unless the accounts were given, they are those that a transfer names or that every read of a bank shows. */
+    public Bank withAccountsOf(List<Operation> operations) {
+        if (accounts != null) {
+            return this;
+        }
+        Set<String> known = new HashSet<>();
+        Map<@Nullable Object, Set<String>> alwaysRead = new HashMap<>();
+        for (Operation o : operations) {
+            if (o.f().equals("read") && o.result() != null) {
+                Set<String> shown = balances(o).keySet();
+                alwaysRead.computeIfAbsent(o.key(), key -> new HashSet<>(shown)).retainAll(shown);
+            } else if (o.f().equals("transfer")) {
+                if (!(o.argument() instanceof Map<?, ?> transfer) || !transfer.containsKey(Keyword.of("to"))) {
+                    // A transfer in another form may have opened any account.
+                    return this;
+                }
+                known.add(account(transfer.get(Keyword.of("from"))));
+                known.add(account(transfer.get(Keyword.of("to"))));
+            }
+        }
+        alwaysRead.values().forEach(known::addAll);
+        return new Bank(total, known, overdrafts, strict);
+    }
+
     /** The total that a read shows. */
-    public static BigInteger sum(Operation read) {
-        return withoutZeros(balances(read)).values().stream().reduce(BigInteger.ZERO, BigInteger::add);
+    public static BigDecimal sum(Operation read) {
+        return withoutZeros(balances(read)).values().stream()
+                .reduce(BigDecimal.ZERO, BigDecimal::add)
+                .stripTrailingZeros();
     }
 
     /** Older tests read a vector, in which the position is the account. */
-    private static Map<String, @Nullable BigInteger> balances(Operation read) {
-        Map<String, @Nullable BigInteger> balances = new TreeMap<>();
+    private static Map<String, @Nullable BigDecimal> balances(Operation read) {
+        Map<String, @Nullable BigDecimal> balances = new TreeMap<>();
         if (read.result() instanceof Map<?, ?> map) {
             map.forEach((account, balance) -> balances.put(account(account), money(read, balance)));
         } else if (read.result() instanceof List<?> list) {
@@ -87,30 +130,42 @@ public record Bank(@Nullable BigInteger total, boolean overdrafts, boolean stric
         return balances;
     }
 
-    private static @Nullable BigInteger money(Operation operation, @Nullable Object value) {
-        return value == null ? null : BigInteger.valueOf(operation.number(value));
+    private static @Nullable BigDecimal money(Operation operation, @Nullable Object value) {
+        return value == null
+                ? null
+                : amount(value)
+                        .orElseThrow(
+                                () -> operation.malformed("an integer or a decimal number, not " + Edn.write(value)));
+    }
+
+    /** A number by its decimal digits, so that 0.1 and 0.2 add up to 0.3. Empty for other values. */
+    public static Optional<BigDecimal> amount(Object value) {
+        return value instanceof Number number && Double.isFinite(number.doubleValue())
+                ? Optional.of(new BigDecimal(number.toString()))
+                        .filter(exact -> Math.abs((long) exact.scale()) <= LARGEST_EXPONENT)
+                : Optional.empty();
     }
 
     /** In JSON the account 0 of a transfer is the name "0" in a read. */
-    private static String account(@Nullable Object name) {
+    public static String account(@Nullable Object name) {
         return name instanceof Keyword keyword ? keyword.name() : String.valueOf(name);
     }
 
-    private static Map<String, BigInteger> withoutZeros(Map<String, ? extends @Nullable BigInteger> balances) {
-        Map<String, BigInteger> kept = new TreeMap<>();
+    private static Map<String, BigDecimal> withoutZeros(Map<String, ? extends @Nullable BigDecimal> balances) {
+        Map<String, BigDecimal> kept = new TreeMap<>();
         balances.forEach((account, balance) -> {
             if (balance != null && balance.signum() != 0) {
-                kept.put(account, balance);
+                kept.put(account, balance.stripTrailingZeros());
             }
         });
         return kept;
     }
 
     private static Books transferred(Books books, Operation transfer) {
-        BigInteger amount = BigInteger.valueOf(transfer.number(field(transfer, "amount")));
-        Map<String, BigInteger> balances = new TreeMap<>(books.balances);
-        balances.merge(account(field(transfer, "from")), amount.negate(), BigInteger::add);
-        balances.merge(account(field(transfer, "to")), amount, BigInteger::add);
+        BigDecimal amount = Objects.requireNonNull(money(transfer, field(transfer, "amount")));
+        Map<String, BigDecimal> balances = new TreeMap<>(books.balances);
+        balances.merge(account(field(transfer, "from")), amount.negate(), BigDecimal::add);
+        balances.merge(account(field(transfer, "to")), amount, BigDecimal::add);
         return new Books(books.total, withoutZeros(balances));
     }
 
@@ -136,8 +191,13 @@ public record Bank(@Nullable BigInteger total, boolean overdrafts, boolean stric
     @Override
     public String describe(Books books) {
         if (books.total == null) {
-            return total == null ? "as in the reads" : "a total of " + total;
+            return total == null ? "as in the reads" : "a total of " + total.toPlainString();
         }
-        return strict ? Edn.write(books.balances) : "a total of " + books.total;
+        return strict
+                ? books.balances.entrySet().stream()
+                        .map(account ->
+                                account.getKey() + " " + account.getValue().toPlainString())
+                        .collect(Collectors.joining(", ", "{", "}"))
+                : "a total of " + books.total.toPlainString();
     }
 }

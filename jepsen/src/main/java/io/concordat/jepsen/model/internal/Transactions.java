@@ -17,13 +17,23 @@ import org.jspecify.annotations.Nullable;
  * @param update {@link Kind#APPEND} for lists, {@link Kind#WRITE} for registers
  * @param unwritten the value of a key that no transaction has changed
  */
-public record Transactions(Kind update, Object unwritten) implements Model<PersistentMap<Object>> {
+public record Transactions(Kind update, Object unwritten, IsolationLevel level)
+        implements Model<PersistentMap<Object>>, RelaxedModel {
     public static Transactions listAppend() {
-        return new Transactions(Kind.APPEND, List.of());
+        return new Transactions(Kind.APPEND, List.of(), IsolationLevel.STRICT_SERIALIZABLE);
     }
 
     public static Transactions registers(Object unwritten) {
-        return new Transactions(Kind.WRITE, unwritten);
+        return new Transactions(Kind.WRITE, unwritten, IsolationLevel.STRICT_SERIALIZABLE);
+    }
+
+    public Transactions at(IsolationLevel other) {
+        return new Transactions(update, unwritten, other);
+    }
+
+    @Override
+    public boolean relaxed() {
+        return level != IsolationLevel.STRICT_SERIALIZABLE;
     }
 
     public boolean lists() {

@@ -1,0 +1,140 @@
+package io.concordat.jepsen.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.jepsen.check.Checker.Judgement;
+import io.concordat.jepsen.check.Checker.Judgement.Validity;
+import io.concordat.jepsen.history.HistoryFile;
+import io.concordat.jepsen.history.Recording;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the checker says of a violation, and where in the file it points. */
+class ExplanationTest {
+    private static Optional<Explanation> explain(String file) throws IOException {
+        Recording recording = HistoryFile.load(new StringReader(file));
+        SearchBudget budget = SearchBudget.of(TimeUnit.MINUTES.toNanos(1));
+        Judgement judgement = Interpretation.builder(recording).build().judge(budget);
+        assertThat(judgement.validity()).isNotEqualTo(Validity.UNKNOWN);
+        return Explanation.of(judgement, recording, budget);
+    }
+
+    /** Calls such as "write 1" and "read nil > 1". A slash makes them concurrent, and "!" makes one fail. */
+    static Optional<Explanation> explainCalls(String calls) throws IOException {
+        StringBuilder file = new StringBuilder();
+        for (String phase : calls.split("; ", -1)) {
+            StringBuilder answers = new StringBuilder();
+            int process = 0;
+            for (String call : phase.split(" / ", -1)) {
+                String[] words = call.replace("!", "").split(" ", 2);
+                String[] values = words[1].split(" > ", -1);
+                String event = "{:process " + process++ + " :f :" + words[0] + " :value ";
+                file.append(event + values[0] + " :type :invoke}\n");
+                answers.append(
+                        event + values[values.length - 1] + (call.contains("!") ? " :type :fail}\n" : " :type :ok}\n"));
+            }
+            file.append(answers);
+        }
+        return explain(file.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            write 1; read nil > 1; write 2; read nil > 1        | 7 5 1 | read 1, but B had written 2
+            read [7 nil]; write [7 1]; read [7 nil]             | 5 3   | read [7 nil]
+            write [7 1]!; write [8 1]!; read [7 nil] > [7 1]    | 5 1   | write [7 1] (failed)
+            write 1; write 2; cas [1 3]                         | 5 3 1 | found 1
+            add 1; add 2; read nil > 1                          | 5 3   | the state could only be 3
+            add 1; add 2; read nil > #{2}                       | 5 1   | lacks 1
+            acquire nil / acquire nil                           | 2 1   | both A and B
+            acquire :a; acquire :b; release :b                  | 3 1   | two holders
+            enqueue 1; enqueue 2; drain nil > [2]               | 5 1   | should have found 1
+            read nil > {0 50M}; read nil > {0 4}; read nil > {0 4} | 3 1 | {0 50M}
+            read nil > {0 9}; read nil > {0 4, 77 5}            | 3     | unknown account 77
+            read nil > {0 4, 1 5}; read nil > {0 4}             | 3 1   | add up to 4
+            broadcast 1; read nil > [1]; read nil > []          | 5 1   | Message 1 was lost
+            broadcast 1; read nil > [1 2]                       | 3     | no successful broadcast
+            txn [[:append 0 1]]!; txn [[:r 0 [1]]]              | 3 1   | its writer B failed
+            """)
+    void textJsonAndPageBlameTheSameLines(String calls, String lines, String words) throws IOException {
+        Explanation explanation = explainCalls(calls).orElseThrow();
+        assertThat(List.of(explanation.text(), explanation.fields().toString(), explanation.page("")))
+                .allSatisfy(shown -> assertThat(shown)
+                        .contains(words)
+                        .doesNotContain(":absent")
+                        .containsPattern("(?s)lines? " + lines.replace(" ", "\\b.*lines? ")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "broadcast 1; read nil > []; read nil > [1]",
+                "broadcast 1 / read nil > []",
+                "read nil > {0 0.1, 1 0.2}; read nil > {0 0.30M, 1 0, 2 0}",
+                "read nil > {0 9}; transfer {:from 0 :to 1 :amount 0.5}; read nil > {0 8.5, 1 0.5}"
+            })
+    void lateMessagesDecimalsAndOpenedAccountsAreValid(String calls) throws IOException {
+        assertThat(explainCalls(calls)).isEmpty();
+    }
+
+    @Test
+    void anAmountWithAHugeExponentIsRefused() {
+        assertThatThrownBy(() -> explainCalls("read nil > {0 1, 1 1e-999999999M}"))
+                .hasMessageContaining("a decimal number");
+    }
+
+    @Test
+    void everyKindOfAnomalyIsReportedAndTheGravestComesFirst() throws IOException {
+        Explanation explanation = explainCalls("txn [[:r 0 nil] [:append 1 1]] / txn [[:r 1 nil] [:append 0 1]]; "
+                        + "txn [[:r 0 nil]]; txn [[:append 4 1]]!; txn [[:append 4 2]]; txn [[:r 4 [1 2]]]; "
+                        + "txn [[:append 2 1] [:append 3 1]] / txn [[:append 2 2] [:append 3 2]]; "
+                        + "txn [[:r 2 [1 2]] [:r 3 [2 1]]]")
+                .orElseThrow();
+        assertThat(explanation.fields()).containsEntry("anomaly", "G0");
+        assertThat(explanation.text())
+                .containsSubsequence(
+                        "G0 rules out read-committed",
+                        "G1a",
+                        "dirty-update",
+                        "G2-item rules out serializable",
+                        "G-single-realtime rules out strict-serializable");
+    }
+
+    @Test
+    void jsonIsQuotedAsJsonWithItsIndexAndTime() throws IOException {
+        String file =
+                """
+                {"index":10,"type":"info","process":"nemesis","f":"start"}
+                {"index":11,"time":500,"type":"invoke","process":3,"value":[["append",0,1],["r",0,null]]}
+
+                {"index":12,"time":900,"type":"ok","process":3,"value":[["append",0,1],["r",0,null]]}
+                """;
+        assertThat(explain(file).orElseThrow().text())
+                .contains("[\"r\",0,null]] (lines 2 and 4, :index 11 and 12, :time 500 and 900, process 3)");
+    }
+
+    @Test
+    void withoutProcessesAnAnswerFindsItsCall() throws IOException {
+        String file =
+                """
+                {:type :invoke :value [[:append 0 1]]}
+                {:type :invoke :value [[:r 0 nil]]}
+                {:type :info :value [[:append 0 1]]}
+                {:type :ok :value [[:r 0 [1 1]]]}
+                """;
+        assertThat(explain(file).orElseThrow().text()).contains("twice", "lines 2 and 4");
+        assertThatThrownBy(() -> explain("{:type :invoke :value [[:r 0 nil]]}" + file))
+                .hasMessage("line 4: the events have no :process, and this answer fits 2 open calls");
+    }
+}
