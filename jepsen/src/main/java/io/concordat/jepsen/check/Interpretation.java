@@ -2,6 +2,7 @@ package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
+import io.concordat.jepsen.check.internal.Quotations;
 import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
@@ -259,7 +260,12 @@ public final class Interpretation {
             notes.add("written values were taken from the results, as in Knossos: no read returns one from a call");
         }
         if (verdict == Validity.INVALID && model instanceof Register) {
-            notes.addAll(RecordingMistakes.in(history.operations(), failed(), model.initial(), valuesInResults));
+            notes.addAll(RecordingMistakes.in(
+                    history.operations(),
+                    failed(),
+                    model.initial(),
+                    valuesInResults,
+                    new Quotations(choices.recording)));
         }
         if (TimeOrder.contradicts(history)) {
             notes.add("the verdict follows the order of the file, which contradicts :time");

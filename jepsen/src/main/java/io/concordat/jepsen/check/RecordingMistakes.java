@@ -1,6 +1,6 @@
 package io.concordat.jepsen.check;
 
-import io.concordat.jepsen.check.internal.Anomaly;
+import io.concordat.jepsen.check.internal.Quotations;
 import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.internal.SafeText;
@@ -24,11 +24,15 @@ final class RecordingMistakes {
 
     /** One note for each kind of mistake. */
     static List<String> in(
-            List<Operation> operations, List<Operation> failed, Object initial, boolean valuesInResults) {
+            List<Operation> operations,
+            List<Operation> failed,
+            Object initial,
+            boolean valuesInResults,
+            Quotations quotations) {
         List<String> notes = new ArrayList<>();
         readOfFailedUpdate(operations, failed, initial)
-                .ifPresent(read -> notes.add("only operations that ended with :fail wrote the value of a read, "
-                        + Anomaly.text(read.result()) + ", so a write that was reported as failed took effect"));
+                .ifPresent(read -> notes.add("only operations that ended with :fail wrote the value of "
+                        + quotations.withPlace(read) + ", so a write that was reported as failed took effect"));
         operations.stream()
                 .filter(o -> isRead(o) && o.key() == null && o.argument() != null)
                 .filter(o -> o.result() instanceof List<?> pair && pair.size() == 2)

@@ -103,7 +103,7 @@ class InterpretationTest {
         assertThat(notes(history("cas-register", first + "cas; [7 [1 2]]; fail" + read)))
                 .singleElement()
                 .asString()
-                .contains("read of 7 -> 2", "reported as failed");
+                .contains("-> [7 2] (line", "reported as failed");
         assertThat(notes(history("cas-register", first + "write; [8 2]; fail" + read)))
                 .isEmpty();
         assertThat(notes(history("cas-register", "write; [7 2]; [7 2] / " + first + "write; [7 2]; fail" + read)))
