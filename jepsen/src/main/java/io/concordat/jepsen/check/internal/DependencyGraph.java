@@ -61,11 +61,22 @@ final class DependencyGraph {
                 .toList();
     }
 
-    /** A guess at when a node took effect, in half positions. A junction comes as early as it can. */
-    long likelyTime(int node) {
-        if (isJunction(node)) {
-            return -1;
+    /**
+     * Sorts a graph without cycles by a guess at when each transaction took effect. A stale read moves back to the
+     * state that it saw; otherwise it would hold up everything that followed that state.
+     */
+    int[] likelyOrder(Digraph graph) {
+        int[] order = graph.sorted(node -> 0);
+        long[] time = new long[order.length];
+        for (int i = order.length - 1; i >= 0; i--) {
+            int node = order[i];
+            time[node] = isJunction(node) ? Long.MAX_VALUE : twiceTheMiddle(node);
+            graph.from(node).forEach(edge -> time[node] = Math.min(time[node], time[edge.to()]));
         }
+        return graph.sorted(node -> isJunction(node) ? -1 : time[node]);
+    }
+
+    private long twiceTheMiddle(int node) {
         Operation o = transaction(node);
         return (long) o.called() + (o.required() ? o.returned() : o.called());
     }

@@ -88,7 +88,7 @@ public final class TransactionDecider implements ExplainingDecider {
                         timed.only(edge -> !edge.why().timed() && edge.why().relation() != Relation.RW);
                 };
         if (chains.isEmpty() || level == IsolationLevel.READ_COMMITTED) {
-            return new Verdict.Valid(graph.commits(edges.sorted(graph::likelyTime)), name());
+            return new Verdict.Valid(graph.commits(edges.sorted(node -> node)), name());
         }
         // Many databases respect real time without promising it, and that leaves far fewer orders to try.
         if (level != IsolationLevel.STRICT_SERIALIZABLE

@@ -53,7 +53,7 @@ final class WriteOrderSearch {
     WriteOrderSearch(DependencyGraph graph, Digraph edges, List<List<WriteChain>> chains, boolean snapshots) {
         this.graph = graph;
         this.snapshots = snapshots;
-        order = new IncrementalOrder<>(edges, edges.sorted(graph::likelyTime));
+        order = new IncrementalOrder<>(edges, graph.likelyOrder(edges));
         for (List<WriteChain> ofKey : chains) {
             List<Span> spans = new ArrayList<>();
             for (WriteChain chain : ofKey) {
