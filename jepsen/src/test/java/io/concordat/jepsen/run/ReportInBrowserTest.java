@@ -59,6 +59,7 @@ class ReportInBrowserTest {
     @EnabledIf(value = "chromiumIsThere", disabledReason = "needs chromium on the PATH")
     void theVerdictComesFirstAndEverythingIsDrawn() throws Exception {
         String page = ReportPage.of(refuted()).replace("</body>", MEASURE);
+        assertThat(page).as("the place in history.edn").containsPattern("lines \\d+ and \\d+, :index");
         String dom = new Browser(home).dom(page);
         Matcher measured = Pattern.compile(
                         "first (.*);verdict (.*);latency (\\d+);rate (\\d+);timeline (\\d+);points (\\d+);"
