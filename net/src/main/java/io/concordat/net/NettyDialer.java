@@ -8,6 +8,8 @@ import io.concordat.change.internal.EpochUpdate;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.internal.client.DialQueue;
+import io.concordat.net.internal.client.DirectConnection;
+import io.concordat.net.internal.client.DirectPort;
 import io.concordat.net.internal.frame.OutboundQueue;
 import io.concordat.net.internal.handshake.Announcements;
 import io.concordat.net.internal.handshake.ClientHandshake;
@@ -61,6 +63,7 @@ public final class NettyDialer implements ClientDialer {
     private final EpochInbox inbox;
     private final EpochHandshake exchange;
     private final Map<Integer, Visit> visits = new ConcurrentHashMap<>();
+    private final Set<DirectConnection> direct = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     /** The last request for certificates at the address of a node. */
@@ -140,6 +143,16 @@ public final class NettyDialer implements ClientDialer {
             listener.closed(ErrorCode.CONNECTION_LOST.name(), "the dialer is closed");
             return;
         }
+        DirectPort own = config.admin()
+                ? null
+                : DirectPort.find(config.cluster(), node, config.security().publicKey());
+        if (own != null) {
+            own.connect(listener).keepIn(direct);
+            if (closed) {
+                closeDirect();
+            }
+            return;
+        }
         queues.computeIfAbsent(node, same -> new DialQueue(result -> attempt(node, result)))
                 .add(new Opening(listener, endpoint));
     }
@@ -192,9 +205,14 @@ public final class NettyDialer implements ClientDialer {
     @Override
     public void close() {
         closed = true;
+        closeDirect();
         channels.close();
         visits.values().forEach(visit -> visit.news().complete(false));
         loops.close();
+    }
+
+    private void closeDirect() {
+        direct.forEach(connection -> connection.close("the dialer is closed"));
     }
 
     private record Opening(Listener listener, Endpoint endpoint) implements ClientHandshake.Result {

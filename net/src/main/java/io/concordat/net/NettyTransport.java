@@ -6,6 +6,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.config.Limits;
 import io.concordat.net.internal.client.ClientPort;
+import io.concordat.net.internal.client.DirectPort;
 import io.concordat.net.internal.handshake.Announcements;
 import io.concordat.net.internal.handshake.Connector;
 import io.concordat.net.internal.handshake.EpochHandshake;
@@ -46,6 +47,7 @@ import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -85,6 +87,7 @@ public final class NettyTransport implements Transport {
     private final EpochHandshake exchange;
     private volatile @Nullable PeerPort peerRole;
     private volatile @Nullable ClientPort clientRole;
+    private volatile @Nullable DirectPort direct;
     private volatile @Nullable GuestService guests;
     private volatile @Nullable Channel peerPort;
     private volatile @Nullable Channel clientPort;
@@ -193,6 +196,7 @@ public final class NettyTransport implements Transport {
             if (peers != null && clients != null && !closed) {
                 peers.review();
                 clients.review();
+                Optional.ofNullable(direct).ifPresent(DirectPort::review);
             }
         }
     }
@@ -282,6 +286,15 @@ public final class NettyTransport implements Transport {
             port.reportLinks();
         });
         loops.every(REPEAT_EPOCHS_MILLIS, inbox::repeat);
+    }
+
+    /** From now on, clients in this JVM with this key need no socket. Call it once, after {@link #start}. */
+    public synchronized void admitDirectly(Bytes clientKey) {
+        if (!closed) {
+            DirectPort port = new DirectPort(endpoint, Objects.requireNonNull(clientRole), loops, clientKey);
+            direct = port;
+            port.open();
+        }
     }
 
     private void warnOfFewDescriptors() {
@@ -448,6 +461,7 @@ public final class NettyTransport implements Transport {
         if (peers != null) {
             peers.close();
         }
+        Optional.ofNullable(direct).ifPresent(DirectPort::close);
         announcements.close();
         channels.close();
         loops.close();

@@ -207,7 +207,20 @@ public final class RunningNode extends HostedNode {
         }
     }
 
+    private void admitOwnClient() {
+        try {
+            epochs.transport.admitDirectly(ClientFile.read(directory.home().resolve(ClientFile.NAME))
+                    .key()
+                    .publicKey());
+        } catch (
+                ConfigRefused
+                        e) { // A node that only replicates needs no client key. The first use of a group reports it.
+            LOG.debug("node {} has no client of its own: {}", id(), e.getMessage());
+        }
+    }
+
     private void openFronts() throws StartRefused {
+        admitOwnClient();
         epochs.transport.onEpochs(host::learn);
         synchronized (ports) {
             logNames();
