@@ -129,9 +129,10 @@ public interface StateMachine {
 
     /**
      * Whether {@link #apply} or {@link #query} of {@code request} always returns within microseconds. Some of these
-     * requests run on a thread of the network, which cannot send or receive meanwhile. A slow one could cost the
-     * leader its leadership. {@link #expire} and {@link #sessionEnded} never run there. The answer may differ between
-     * replicas. A program's machine is asked only if its node hosts no other group, because groups share threads.
+     * requests run on a thread of the network, which cannot send or receive meanwhile. A slow one could cost the leader
+     * its leadership. {@link #expire} and {@link #sessionEnded} never run there. The answer may differ between
+     * replicas. A program's machine is asked only if its node hosts no other machine of the program, because groups
+     * share threads.
      */
     default boolean isFast(Bytes request) {
         return brief(request);

@@ -2,6 +2,7 @@ package io.concordat.api;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.runtime.internal.CallFuture;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -48,15 +49,8 @@ public final class TypedGroup<Q, R> {
         return group.listen(afterIndex, DecodingListener.of(codec, Objects.requireNonNull(listener, "listener")));
     }
 
-    /** A derived future does not pass a cancellation or an {@code orTimeout} on by itself. */
     private CompletableFuture<R> typed(CompletableFuture<Outcome> call) {
-        CompletableFuture<R> typed = call.thenApply(this::reply);
-        CompletableFuture<R> unused = typed.whenComplete((reply, failure) -> {
-            if (!call.isDone()) {
-                call.cancel(false);
-            }
-        });
-        return typed;
+        return CallFuture.map(call, this::reply);
     }
 
     private Bytes encode(Q request) {

@@ -1,5 +1,6 @@
 package io.concordat.client.internal;
 
+import io.concordat.runtime.internal.CallFuture;
 import io.concordat.runtime.internal.Uninterruptibly;
 import java.time.Duration;
 import java.util.Collection;
@@ -17,7 +18,7 @@ public final class Futures {
 
     /** As {@code thenApply}, but cancelling the result cancels {@code source}. */
     public static <T, R> CompletableFuture<R> map(CompletableFuture<T> source, Function<T, R> function) {
-        return cancelling(source, source.thenApply(function));
+        return CallFuture.map(source, function);
     }
 
     /** Returns {@code derived}. When it is cancelled or ended by {@code orTimeout}, {@code source} is cancelled. */

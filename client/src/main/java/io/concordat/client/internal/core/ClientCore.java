@@ -33,6 +33,7 @@ import io.concordat.client.internal.session.SessionCore;
 import io.concordat.client.internal.session.SessionTable;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
+import io.concordat.runtime.internal.CallFuture;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.List;
@@ -168,9 +169,11 @@ public final class ClientCore {
         }
         IdempotentRequests.FrameFactory question =
                 id -> router.routing().query(id, query, node, context.timeoutMillis(by));
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
-        context.loop.execute(() -> reads.ask(query, new IdempotentRequests.Request(node, by, question, false), answer));
-        return outcome(answer);
+        CompletableFuture<Answer> answer = new CallFuture<>();
+        CompletableFuture<Outcome> outcome = outcome(answer);
+        context.loop.executeHereWhenIdle(
+                () -> reads.ask(query, new IdempotentRequests.Request(node, by, question, false), answer));
+        return outcome;
     }
 
     /** A member may be removed at any time, so only a number that never was one is a mistake of the caller. */
@@ -192,7 +195,10 @@ public final class ClientCore {
     }
 
     private static CompletableFuture<Outcome> outcome(CompletableFuture<Answer> answer) {
-        return Futures.cancelling(answer, answer.handle(Messages::outcome));
+        CompletableFuture<Outcome> outcome = new CallFuture<>(answer);
+        CompletableFuture<?> unused =
+                answer.handle((given, failure) -> outcome.complete(Messages.outcome(given, failure)));
+        return outcome;
     }
 
     public CompletableFuture<StatusReply> status(int node, long atIndex, Duration wait, Duration timeout) {

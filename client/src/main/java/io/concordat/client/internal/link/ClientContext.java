@@ -8,7 +8,9 @@ import io.concordat.client.internal.KnownEpochs;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.runtime.internal.CallFuture;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +64,13 @@ public final class ClientContext {
 
     public Bytes sign(Bytes signedBytes) {
         return setup.signer() == null ? Bytes.EMPTY : setup.signer().sign(signedBytes);
+    }
+
+    /** As below, on the thread that waits for {@code result} if there is one. */
+    public void deliver(CompletableFuture<?> result, Runnable completion) {
+        if (!CallFuture.handToWaiter(result, completion)) {
+            deliver(completion);
+        }
     }
 
     /** Runs callbacks outside the loop. */

@@ -363,7 +363,7 @@ public final class IdempotentRequests {
         if (call.request.own) {
             context.loop.execute(completion);
         } else {
-            context.deliver(completion);
+            context.deliver(call.future, completion);
         }
     }
 }

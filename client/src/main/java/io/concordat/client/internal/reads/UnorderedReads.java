@@ -138,7 +138,7 @@ public final class UnorderedReads {
         }
         if (agreed) {
             remove(answer.id());
-            context.deliver(() -> read.result.complete(answer));
+            context.deliver(read.result, () -> read.result.complete(answer));
         } else if (read.tally.canAgreeWithout(absent)) {
             wakeUp.by(read.giveUpAt);
         } else {

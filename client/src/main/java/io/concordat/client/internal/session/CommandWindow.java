@@ -7,13 +7,13 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.CallFuture;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -320,7 +320,7 @@ final class CommandWindow {
      * One submitted command. Future, queue node and state are one object, because there are hundreds of thousands a
      * second. All fields but {@link #older} are confined to the loop once the command has left its {@link Submissions}.
      */
-    static final class PendingCommand extends CompletableFuture<Outcome> {
+    static final class PendingCommand extends CallFuture<Outcome> {
         final Bytes bytes;
         long deadline;
 

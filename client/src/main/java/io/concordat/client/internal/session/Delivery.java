@@ -3,6 +3,7 @@ package io.concordat.client.internal.session;
 import io.concordat.client.internal.session.CommandWindow.PendingCommand;
 import io.concordat.client.internal.session.CommandWindow.Submissions;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.CallFuture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -32,7 +33,7 @@ final class Delivery {
     /** The thread that runs callbacks now. It sends their commands at the end, so they need not wake the loop. */
     private volatile @Nullable Thread deliverer;
 
-    private volatile @Nullable Thread sendsNext;
+    private final AtomicBoolean cameAlone = new AtomicBoolean();
 
     private boolean ticking;
 
@@ -85,25 +86,20 @@ final class Delivery {
             return;
         }
         PendingCommand only = decided.get(0);
+        cameAlone.set(true);
+        if (lastUntaken.get() == 0 && CallFuture.handToWaiter(only, only::notifyCaller)) {
+            return;
+        }
         lastUntaken.incrementAndGet();
         callbacks.execute(() -> {
             lastUntaken.decrementAndGet();
-            sendsNext = Thread.currentThread();
-            try {
-                only.notifyCaller();
-            } finally {
-                sendsNext = null;
-            }
+            only.notifyCaller();
         });
     }
 
-    /** Whether the current thread runs the callback of {@link #deliverLast}, and asks for the first time. */
+    /** Whether the last result came alone. True only once for each: the command after it is probably alone too. */
     boolean sendsHere() {
-        boolean here = Thread.currentThread() == sendsNext;
-        if (here) {
-            sendsNext = null;
-        }
-        return here;
+        return cameAlone.getAndSet(false);
     }
 
     private void tickLater() {

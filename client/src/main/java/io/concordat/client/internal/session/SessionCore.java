@@ -159,7 +159,7 @@ public final class SessionCore {
         }
         if (submissions.push(pending) && !delivery.isHere()) {
             if (delivery.sendsHere()) {
-                // The callback may hold locks of its own. No task of the loop runs a user's code, so none needs them.
+                // The caller may hold locks of its own. No task of the loop runs a user's code, so none needs them.
                 context.loop.executeHereWhenIdle(this::pump);
             } else {
                 context.loop.execute(this::pump);

@@ -6,6 +6,7 @@ import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.UserCode;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.internal.CallFuture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -31,25 +32,21 @@ public final class SharedSession {
         this.timeToLive = timeToLive;
     }
 
-    public CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
-        CompletableFuture<Outcome> result = new CompletableFuture<>();
-        attempt(command, context.deadline(timeout), result, true);
-        return result;
-    }
-
     /** SESSION_UNKNOWN means that the command was not executed, so a new session may execute it. Once is enough. */
-    private void attempt(Bytes command, long deadline, CompletableFuture<Outcome> result, boolean first) {
-        CompletableFuture<Outcome> sent = current().submit(command, Duration.ofNanos(deadline - context.now()));
-        CompletableFuture<?> unusedResult = Futures.cancelling(sent, result);
+    public CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
+        long deadline = context.deadline(timeout);
+        CompletableFuture<Outcome> sent = current().submit(command, timeout);
+        CompletableFuture<Outcome> result = new CallFuture<>(sent);
         CompletableFuture<?> unused = sent.thenAccept(outcome -> {
-            if (first
-                    && outcome instanceof Outcome.Refused refused
-                    && refused.code().equals(ErrorCode.SESSION_UNKNOWN.name())) {
-                attempt(command, deadline, result, false);
+            if (outcome instanceof Outcome.Refused refused && refused.code().equals(ErrorCode.SESSION_UNKNOWN.name())) {
+                CompletableFuture<Outcome> again =
+                        current().submit(command, Duration.ofNanos(deadline - context.now()));
+                CompletableFuture<?> unusedToo = again.thenAccept(Futures.cancelling(again, result)::complete);
             } else {
                 result.complete(outcome);
             }
         });
+        return result;
     }
 
     private synchronized SessionCore current() {

@@ -1,0 +1,153 @@
+package io.concordat.runtime.internal;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a call. Completing it runs codecs and callbacks of the user, so a network thread must leave that to
+ * another thread. If the caller waits in {@code get} or {@code join}, it is that thread, which saves a wake-up.
+ */
+public class CallFuture<T> extends CompletableFuture<T> {
+
+    /** Where the waiting thread gets its task. The futures that are derived from one call share it. */
+    private final AtomicReference<@Nullable CompletableFuture<Runnable>> waiter;
+
+    private volatile @Nullable CompletableFuture<?> source;
+    private volatile boolean awaited;
+
+    public CallFuture() {
+        this.waiter = new AtomicReference<>();
+    }
+
+    /** A future that the caller completes from {@code source}. If it ends in another way, that is cancelled. */
+    public CallFuture(CompletableFuture<?> source) {
+        this.waiter = source instanceof CallFuture<?> call ? call.waiter : new AtomicReference<>();
+        this.source = source;
+    }
+
+    /** As {@code thenApply}, but a cancellation or an {@code orTimeout} of the result cancels {@code source}. */
+    public static <T, R> CompletableFuture<R> map(CompletableFuture<T> source, Function<T, R> function) {
+        CallFuture<R> mapped = new CallFuture<>(source);
+        CompletableFuture<?> unused = source.handle((result, failure) -> {
+            try {
+                return failure == null ? mapped.complete(function.apply(result)) : mapped.fail(failure);
+            } catch (Throwable e) {
+                return mapped.fail(e);
+            }
+        });
+        return mapped;
+    }
+
+    private boolean fail(Throwable cause) {
+        return completeExceptionally(cause instanceof CompletionException ? cause : new CompletionException(cause));
+    }
+
+    /** Returns whether a thread that waits for {@code future} will run {@code completion}. */
+    public static boolean handToWaiter(CompletableFuture<?> future, Runnable completion) {
+        CompletableFuture<Runnable> task = future instanceof CallFuture<?> call ? call.waiter.get() : null;
+        return task != null && task.complete(completion);
+    }
+
+    @Override
+    public T get() throws InterruptedException, ExecutionException {
+        CompletableFuture<Runnable> task = offerHelp();
+        if (task != null) {
+            try {
+                task.get();
+            } finally {
+                help(task);
+            }
+        }
+        return super.get();
+    }
+
+    @Override
+    public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+        CompletableFuture<Runnable> task = timeout > 0 ? offerHelp() : null;
+        if (task == null) {
+            return super.get(timeout, unit);
+        }
+        long began = System.nanoTime();
+        try {
+            task.get(timeout, unit);
+        } finally {
+            help(task);
+        }
+        return super.get(unit.toNanos(timeout) - (System.nanoTime() - began), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public T join() {
+        CompletableFuture<Runnable> task = offerHelp();
+        if (task != null) {
+            task.join().run();
+        }
+        return super.join();
+    }
+
+    /** Null if this thread just waits. It does so beside callbacks, which may block for longer than it wants to. */
+    private @Nullable CompletableFuture<Runnable> offerHelp() {
+        if (isDone() || getNumberOfDependents() > 0) {
+            return null;
+        }
+        awaited = true;
+        CompletableFuture<Runnable> task = new CompletableFuture<>();
+        if (!waiter.compareAndSet(null, task)) {
+            return null;
+        }
+        if (isDone()) {
+            task.complete(() -> {});
+        }
+        return task;
+    }
+
+    /** Withdraws the offer. A task that has arrived just before must run, even after a timeout or an interrupt. */
+    private static void help(CompletableFuture<Runnable> task) {
+        task.complete(() -> {});
+        task.join().run();
+    }
+
+    @Override
+    public boolean complete(T value) {
+        return ended(super.complete(value));
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable failure) {
+        return ended(super.completeExceptionally(failure));
+    }
+
+    @Override
+    public boolean cancel(boolean interrupt) {
+        return ended(super.cancel(interrupt));
+    }
+
+    private boolean ended(boolean result) {
+        releaseWaiter();
+        CompletableFuture<?> call = source;
+        source = null;
+        if (call != null && !call.isDone()) {
+            call.cancel(false);
+        }
+        return result;
+    }
+
+    private void releaseWaiter() {
+        handToWaiter(this, () -> {});
+    }
+
+    /** A callback that is added while a thread waits sends that thread back to waiting as usual. */
+    @Override
+    public <U> CompletableFuture<U> newIncompleteFuture() {
+        if (awaited) {
+            releaseWaiter();
+        }
+        return super.newIncompleteFuture();
+    }
+}
