@@ -38,6 +38,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the store itself checks of users and roles, and the tokens that rest on its secret. */
 class AccountsTest {
@@ -340,8 +342,10 @@ class AccountsTest {
         assertInvalid(there, token);
     }
 
-    @Test
-    void aNewPasswordOfRootEndsWhatWasSignedWithTheOldSecret() {
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void aNewPasswordOfRootEndsWhatWasSignedWithTheOldSecret(int ofCluster) {
+        revision = ofCluster;
         enable();
         Accounts old = view.accounts();
         Tokens tokens = new Tokens(Bytes.EMPTY, sealsOf(FIRST), () -> 0);
