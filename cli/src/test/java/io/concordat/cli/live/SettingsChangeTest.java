@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.concordat.cli.command.ClusterStatus;
+import io.concordat.cli.cluster.ClusterStatus;
 import io.concordat.error.StartRefused;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.nio.file.Files;

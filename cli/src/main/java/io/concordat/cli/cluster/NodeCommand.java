@@ -1,0 +1,167 @@
+package io.concordat.cli.cluster;
+
+import io.concordat.cli.CommandFailed;
+import io.concordat.cli.Output;
+import io.concordat.cli.ResultCommand;
+import io.concordat.cli.change.JoinCommand;
+import io.concordat.cli.internal.Arguments;
+import io.concordat.cli.internal.PathArguments;
+import io.concordat.engine.HostSetup;
+import io.concordat.error.StartRefused;
+import io.concordat.jepsen.nemesis.ByzantineNode;
+import io.concordat.node.NodeMain;
+import io.concordat.node.RunningNode;
+import io.concordat.remote.internal.forming.FormSettings;
+import io.concordat.simulation.internal.byzantine.ByzantineKind;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Runs one node in the foreground. */
+@Command(
+        name = "node",
+        description = "Run one node in the foreground, until SIGTERM.",
+        footer = {
+            "",
+            "Examples:",
+            "  concordat node my/node-1",
+            "  concordat node data --peers a=h1:7400,b=h2:7400,c=h3:7400 --self a --secret secret",
+            "  concordat node my/node-1 --classpath my-service.jar",
+            "  concordat node my/node-1 --accept-moved     after a crash of all nodes and a move of their data",
+            "  concordat node test/node-1 --byzantine silent --unsafe     tests only: a Byzantine member of pbft"
+        })
+public final class NodeCommand extends ResultCommand {
+    @Parameters(
+            paramLabel = "DIR/node-I",
+            description = "The node's directory, as init or join has written it. With --peers, it may be empty.")
+    private Path home = Path.of("");
+
+    @Option(
+            names = "--peers",
+            paramLabel = "LIST",
+            description = "Form or join a cluster with these founders, given as NAME=HOST:PORT,... (default:"
+                    + " CONCORDAT_PEERS).")
+    private @Nullable String peers;
+
+    @Option(
+            names = "--self",
+            paramLabel = "NAME",
+            description = "The name of this node among the peers, or NAME=HOST:PORT if it is not a founder"
+                    + " (default: CONCORDAT_SELF).")
+    private @Nullable String self;
+
+    @Option(
+            names = "--secret",
+            paramLabel = "FILE",
+            converter = PathArguments.Source.class,
+            description = "The file with the secret of the peers, which has 32 or more random characters"
+                    + " (default: CONCORDAT_SECRET_FILE).")
+    private @Nullable Path secret;
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "Override a setting of node.toml. With --peers, it can also give an agreed setting for"
+                    + " the first configuration.")
+    private Map<String, String> settings = new TreeMap<>();
+
+    @Option(
+            names = "--classpath",
+            paramLabel = "JARS",
+            description = "Jars with services of your own, which the launcher adds to the class path. The state"
+                    + " machines of other groups need a program that calls host().")
+    private @Nullable String classPath;
+
+    @Option(
+            names = "--byzantine",
+            paramLabel = "KIND",
+            description = "Behave as a Byzantine member, to test the other members (pbft only; needs --unsafe)."
+                    + " See docs/understand/simulator.md for the kinds, which have names and numbers"
+                    + " (B1..B33).")
+    private @Nullable String byzantine;
+
+    @Option(names = "--unsafe", description = "Confirm that this node is meant to be Byzantine.")
+    private boolean unsafe;
+
+    @Option(
+            names = "--flood-rate",
+            paramLabel = "N",
+            description = "The messages per second that a flooding node sends to each other member (default 500).")
+    private int floodRate = 500;
+
+    @Option(
+            names = "--accept-moved",
+            description = "Confirm that data/ was copied here after a crash and that no newer copy exists, then"
+                    + " exit. Start the node afterwards as usual. Without this confirmation, a node whose"
+                    + " data was moved after a crash assumes that it has lost data, and recovers from the"
+                    + " other nodes. If you confirm an older copy, acknowledged writes are lost.")
+    private boolean acceptMoved;
+
+    @Override
+    public Integer call() throws StartRefused, IOException {
+        if (acceptMoved) {
+            return accept();
+        }
+        for (String entry : Objects.requireNonNullElse(classPath, "").split(File.pathSeparator, -1)) {
+            if (Files.notExists(Arguments.path(entry.replaceFirst("[*]$", "")))) {
+                Output.say("WARNING: --classpath names " + entry + ", which does not exist.");
+            }
+        }
+        UnaryOperator<HostSetup> customizer = customizer();
+        JoinCommand.stopStarted(home);
+        NodeMain.run(home, given(), customizer);
+        return 0;
+    }
+
+    private SortedMap<String, String> given() {
+        SortedMap<String, String> given = new TreeMap<>(settings);
+        Optional.ofNullable(peers).ifPresent(list -> given.put(FormSettings.PEERS, list));
+        Optional.ofNullable(self).ifPresent(name -> given.put(FormSettings.SELF, name));
+        Optional.ofNullable(secret).ifPresent(file -> given.put(FormSettings.SECRET_FILE, file.toString()));
+        return given;
+    }
+
+    private int accept() throws StartRefused {
+        List<String> groups = RunningNode.acceptMoved(home);
+        if (groups.isEmpty()) {
+            throw CommandFailed.usage(
+                    "nothing was changed: " + home + " was not copied while its node ran, or it lost its state in"
+                            + " another way",
+                    "a start without --accept-moved");
+        }
+        output.result(
+                Map.of("accepted", groups),
+                "accepted " + home + " as the newest copy of " + String.join(", ", groups)
+                        + "; start the node as usual");
+        return 0;
+    }
+
+    private UnaryOperator<HostSetup> customizer() {
+        String kinds = byzantine;
+        if (kinds == null) {
+            return UnaryOperator.identity();
+        }
+        if (!unsafe) {
+            throw CommandFailed.usage(
+                    "a Byzantine node is refused: it counts as one of the f that a cluster tolerates",
+                    "--unsafe as well, on a cluster made for tests");
+        }
+        try {
+            return new ByzantineNode(ByzantineKind.parse(kinds), floodRate, home);
+        } catch (IllegalArgumentException e) {
+            throw CommandFailed.usage(String.valueOf(e.getMessage()), "--byzantine KIND");
+        }
+    }
+}

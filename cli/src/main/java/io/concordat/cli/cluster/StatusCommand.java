@@ -1,0 +1,221 @@
+package io.concordat.cli.cluster;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.MemberNames;
+import io.concordat.cli.ClientOptions;
+import io.concordat.cli.CommandFailed;
+import io.concordat.cli.Output;
+import io.concordat.cli.ResultCommand.ClientCommand;
+import io.concordat.cli.internal.VersionColumns;
+import io.concordat.client.Proofs;
+import io.concordat.error.ErrorCode;
+import io.concordat.node.Json;
+import io.concordat.remote.ClusterConnection;
+import io.concordat.transport.wire.ClientWire.StatusReply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** What every node reports. */
+@Command(
+        name = "status",
+        description = "Print one line for each node and group, with role, term, indexes, state hash, readiness,"
+                + " metrics, release and versions.",
+        footer = {
+            "",
+            "Examples:",
+            "  concordat status --cluster my",
+            "  concordat status --watch",
+            "  concordat status -o json"
+        })
+public final class StatusCommand extends ClientCommand {
+    private static final Duration PROOF_WAIT = Duration.ofSeconds(1);
+    private static final long WATCH_NANOS = Duration.ofSeconds(1).toNanos();
+
+    @Option(names = "--watch", description = "Repeat every second, until interrupted.")
+    private boolean watch;
+
+    @Override
+    public Integer call() {
+        while (true) {
+            Map<String, Report> groups = EachGroup.run(target, StatusCommand::ask);
+            output.named(rows(groups, versions(groups)));
+            List<String> differing = new ArrayList<>();
+            groups.forEach((group, report) -> {
+                String divergence = report.status().divergence();
+                if (divergence != null) {
+                    differing.add("group " + group + ": " + divergence);
+                }
+            });
+            if (!differing.isEmpty()) {
+                throw new CommandFailed(ErrorCode.VERIFICATION_FAILED, String.join("; ", differing), "");
+            }
+            if (!watch) {
+                return groups.values().stream()
+                                .anyMatch(report -> report.status().reachable() > 0)
+                        ? 0
+                        : ErrorCode.NO_QUORUM.exit();
+            }
+            LockSupport.parkNanos(WATCH_NANOS);
+            if (Thread.interrupted() || Output.closed()) {
+                return 0;
+            }
+        }
+    }
+
+    private record Report(ClusterStatus status, Map<Integer, Integer> evidence, EpochHistory history) {}
+
+    private static Report ask(ClientOptions group) {
+        try (ClusterConnection connection = group.connect()) {
+            ClusterStatus status = ClusterStatus.ask(connection, group.timeout());
+            return new Report(
+                    status,
+                    evidence(group.group(), connection, status),
+                    connection.client().history());
+        }
+    }
+
+    private VersionColumns versions(Map<String, Report> groups) {
+        List<Integer> reachable = groups.values().stream()
+                .flatMap(report -> report.status().answers().entrySet().stream())
+                .filter(answer -> answer.getValue().status() != null)
+                .map(Map.Entry::getKey)
+                .distinct()
+                .toList();
+        try (ClusterConnection first = target.ofFirstGroup().connect()) {
+            // These nodes have just answered, and the rest of the status must not wait long for one that hangs now.
+            return VersionColumns.ask(
+                    first.client(), reachable, target.timeout().dividedBy(4));
+        }
+    }
+
+    private static List<Map<String, Object>> rows(Map<String, Report> groups, VersionColumns versions) {
+        List<Map<String, Object>> rows = new ArrayList<>();
+        groups.forEach((group, report) -> report.status().answers().forEach((node, answer) -> {
+            Map<String, Object> row = Json.object("node", node);
+            String name = MemberNames.of(report.history(), node);
+            if (!name.isEmpty()) {
+                row.put("name", name);
+            }
+            row.putAll(row(node, answer, report.evidence().get(node)));
+            if (groups.size() > 1) {
+                row.put("group", group);
+            }
+            if (answer.status() != null) {
+                row.putAll(versions.of(node, group::equals));
+            }
+            rows.add(row);
+        }));
+        return rows;
+    }
+
+    /** How many pieces of evidence each node that answers keeps. */
+    private static Map<Integer, Integer> evidence(String group, ClusterConnection connection, ClusterStatus status) {
+        Map<Integer, CompletableFuture<List<Bytes>>> asked = new TreeMap<>();
+        status.answers().forEach((node, answer) -> {
+            if (answer.status() != null) {
+                asked.put(node, Proofs.through(connection.client()).evidence(node, PROOF_WAIT));
+            }
+        });
+        Map<Integer, Integer> found = new TreeMap<>();
+        asked.forEach((node, future) -> {
+            try {
+                found.put(node, ClientOptions.await(future, PROOF_WAIT).size());
+            } catch (CommandFailed e) {
+                Output.say("node " + node + " did not return its evidence of group " + group + ": " + e.getMessage());
+            }
+        });
+        return found;
+    }
+
+    private static Map<String, Object> row(int node, ClusterStatus.Answer answer, @Nullable Integer evidence) {
+        StatusReply status = answer.status();
+        if (status == null) {
+            return Json.object("node", node, "reachable", false, "error", answer.error());
+        }
+        Map<String, Object> row = Json.object("node", node, "reachable", true);
+        row.put("group", status.getGroup());
+        row.put("protocol", status.getProtocol());
+        row.put("role", status.getRole());
+        row.put(status.getProtocol().equals("pbft") ? "view" : "term", status.getTerm());
+        row.put("epoch", status.getEpoch());
+        row.put("commitIndex", status.getCommitIndex());
+        row.put("appliedIndex", status.getAppliedIndex());
+        row.put("stateHash", ClusterStatus.stateHash(status));
+        row.put("cpuSeconds", status.getCpuSeconds());
+        row.put("syncs", status.getSyncs());
+        row.put("signatures", status.getSignatures());
+        row.put("verifications", status.getVerifications());
+        row.put("stateIndex", status.getStateIndex());
+        row.put("snapshotIndex", status.getSnapshotIndex());
+        row.put("firstIndex", status.getFirstIndex());
+        row.put("longestPauseMillis", status.getLongestPauseMillis());
+        row.put("leader", status.getLeader());
+        row.put("busy", status.getBusy());
+        row.put("expired", status.getExpired());
+        row.put("pendingBytes", status.getPendingBytes());
+        row.putAll(status.getWireMap());
+        if (!status.getRecovery().isEmpty()) {
+            row.put("recovery", status.getRecovery());
+        }
+        if (evidence != null) {
+            row.put("evidence", evidence);
+        }
+        if (status.getReadyKnown()) {
+            row.put("ready", status.getConditionsCount() == 0);
+        }
+        if (status.getDifferedAt() != 0) {
+            row.put("differedAt", status.getDifferedAt());
+        }
+        if (status.getConditionsCount() > 0) {
+            row.put("conditions", status.getConditionsMap());
+        }
+        return row;
+    }
+
+    /** Whether all groups accept a write; see {@link GroupHealth}. */
+    @Command(
+            name = "health",
+            description = "Exit with 0 if every group accepts a write and its replicas have equal states."
+                    + " Otherwise print the reason, and exit with 3.",
+            footer = {"", "Example:", "  concordat health --timeout 1s && echo ready"})
+    public static final class HealthCommand extends ClientCommand {
+        @Override
+        public Integer call() {
+            Map<String, GroupHealth> groups = EachGroup.run(target, GroupHealth::ask);
+            Map<String, Object> result = Json.object("healthy", true);
+            List<String> failures = new ArrayList<>();
+            List<GroupHealth.Reported> conditions = new ArrayList<>();
+            groups.forEach((group, health) -> {
+                conditions.addAll(health.conditions());
+                CommandFailed failure = health.failure();
+                if (failure != null) {
+                    failures.add((groups.size() > 1 ? "group " + group + ": " : "") + failure.getMessage());
+                    result.put("healthy", false);
+                    result.putIfAbsent("reason", failure.code());
+                    result.put("message", String.join("; ", failures));
+                }
+            });
+            StringBuilder text = new StringBuilder(
+                    failures.isEmpty()
+                            ? "healthy"
+                            : "not healthy: " + result.get("reason") + ": " + result.get("message"));
+            if (!conditions.isEmpty()) {
+                result.put(
+                        "conditions",
+                        conditions.stream().map(GroupHealth.Reported::json).toList());
+                conditions.forEach(condition -> text.append("\n  ").append(condition));
+            }
+            output.result(result, text.toString());
+            return failures.isEmpty() ? 0 : ErrorCode.NO_QUORUM.exit();
+        }
+    }
+}
