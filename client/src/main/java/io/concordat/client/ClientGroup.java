@@ -5,10 +5,12 @@ import io.concordat.api.Group;
 import io.concordat.api.Outcome;
 import io.concordat.api.Subscription;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.feed.RemoteFeed;
 import io.concordat.client.internal.session.SharedSession;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -26,6 +28,13 @@ public final class ClientGroup implements Group {
     private final Duration timeout;
     private final int readsAt;
     private final @Nullable BiFunction<Bytes, Outcome, Outcome> mapping;
+    private final @Nullable OwnMember member;
+
+    /** A replica of the group in this process. */
+    public interface OwnMember {
+        /** As {@link Group#queryStale}. */
+        CompletableFuture<Outcome> queryStale(Bytes query, long position, long timeoutNanos);
+    }
 
     public ClientGroup(String name, ClusterClient client, Duration timeToLive, Duration timeout) {
         this(name, client, () -> timeToLive, timeout);
@@ -39,16 +48,22 @@ public final class ClientGroup implements Group {
         this.timeout = timeout;
         this.readsAt = 0;
         this.mapping = null;
+        this.member = null;
     }
 
     private ClientGroup(
-            ClientGroup base, Duration timeout, int readsAt, @Nullable BiFunction<Bytes, Outcome, Outcome> mapping) {
+            ClientGroup base,
+            Duration timeout,
+            int readsAt,
+            @Nullable BiFunction<Bytes, Outcome, Outcome> mapping,
+            @Nullable OwnMember member) {
         this.name = base.name;
         this.client = base.client;
         this.sessions = base.sessions;
         this.timeout = timeout;
         this.readsAt = readsAt;
         this.mapping = mapping;
+        this.member = member;
     }
 
     @Override
@@ -58,7 +73,7 @@ public final class ClientGroup implements Group {
 
     @Override
     public ClientGroup within(Duration limit) {
-        return new ClientGroup(this, limit, readsAt, mapping);
+        return new ClientGroup(this, limit, readsAt, mapping, member);
     }
 
     @Override
@@ -66,12 +81,17 @@ public final class ClientGroup implements Group {
         if (node != 0 && !client().nodes().contains(node)) {
             throw new IllegalArgumentException("no node " + node + "; there are " + client().nodes());
         }
-        return new ClientGroup(this, timeout, node, mapping);
+        return new ClientGroup(this, timeout, node, mapping, member);
     }
 
     /** The same group and session. Calls end with what {@code function} makes of their request and outcome. */
     public ClientGroup mappingOutcomes(BiFunction<Bytes, Outcome, Outcome> function) {
-        return new ClientGroup(this, timeout, readsAt, function);
+        return new ClientGroup(this, timeout, readsAt, function, member);
+    }
+
+    /** The same group and session, whose stale reads {@code own} answers. */
+    public ClientGroup withMember(OwnMember own) {
+        return new ClientGroup(this, timeout, readsAt, mapping, own);
     }
 
     private CompletableFuture<Outcome> mapped(Bytes request, CompletableFuture<Outcome> call) {
@@ -102,5 +122,21 @@ public final class ClientGroup implements Group {
     @Override
     public CompletableFuture<Outcome> query(Bytes query) {
         return mapped(query, client().query(query, readsAt, timeout));
+    }
+
+    @Override
+    public CompletableFuture<Outcome> queryStale(Bytes query, long position) {
+        Objects.requireNonNull(query, "query");
+        if (position < 0) {
+            throw new IllegalArgumentException("the position is " + position + "; pass 0 or a result of position()");
+        }
+        return member == null
+                ? Group.super.queryStale(query, position)
+                : mapped(query, member.queryStale(query, position, Durations.nanos(timeout)));
+    }
+
+    @Override
+    public long position() {
+        return client.core.context.position();
     }
 }

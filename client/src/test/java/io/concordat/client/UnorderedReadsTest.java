@@ -50,6 +50,17 @@ class UnorderedReadsTest {
     }
 
     @Test
+    void thePositionLiesBetweenThoseOfCorrectVoters() {
+        CompletableFuture<Outcome> read = read();
+        long[] claims = {40, 42, Long.MAX_VALUE};
+        for (int node = 1; node <= claims.length; node++) {
+            say(node, ClientWire.QueryReply.newBuilder().setId(id(asked(node))).setIndex(claims[node - 1]), "new");
+        }
+        assertThat(read).isCompletedWithValue(reply("new"));
+        assertThat(new ClientGroup("g", world.client, LONG, LONG).position()).isEqualTo(42);
+    }
+
+    @Test
     void aVoterCountsOnce() {
         CompletableFuture<Outcome> read = read();
         answer(1, "old");

@@ -59,4 +59,29 @@ public interface Group {
     default CompletableFuture<Outcome> query(byte[] query) {
         return query(Bytes.copyOf(query));
     }
+
+    /**
+     * Reads the state of the program's own member, without a message and without a quorum. The answer may be stale by
+     * any amount, but it comes from the state after a whole batch at {@code position} or later. If the member is idle,
+     * the query runs on the caller's thread before this returns.
+     *
+     * <p>It is refused with {@code NOT_READY} if the member does not reach the position within the timeout, has
+     * stopped or was removed, or has found that its state differs from that of others.
+     *
+     * @param position a {@link #position} of this group from any process, or the index of a change; 0 for any state
+     * @throws UnsupportedOperationException in a remote client, which has no member
+     */
+    default CompletableFuture<Outcome> queryStale(Bytes query, long position) {
+        throw new UnsupportedOperationException("this view of the group " + name()
+                + " has no member of its own; use query, or get the group from Node.group");
+    }
+
+    /**
+     * A position in the group's log that covers every reply to {@link #submit} and {@link #query} that this client has
+     * received; 0 before the first. With it, {@link #queryStale} sees those commands at any member. It never
+     * decreases, and costs no message.
+     */
+    default long position() {
+        throw new UnsupportedOperationException("this view of the group " + name() + " has no position");
+    }
 }

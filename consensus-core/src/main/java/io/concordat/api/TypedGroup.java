@@ -41,6 +41,16 @@ public final class TypedGroup<Q, R> {
         return typed(group.query(encode(query)));
     }
 
+    /** Reads the program's own member, at {@code position} or later: {@link Group#queryStale}. */
+    public CompletableFuture<R> queryStale(Q query, long position) {
+        return typed(group.queryStale(encode(query), position));
+    }
+
+    /** Covers all replies so far: {@link Group#position}. */
+    public long position() {
+        return group.position();
+    }
+
     /**
      * As {@link Group#listen}, with decoded commands and replies. A change that the codec cannot read, such as a
      * command of a newer version, ends the subscription before its batch.

@@ -132,6 +132,14 @@ public interface HostRuntime extends AutoCloseable {
             execute(task);
         }
 
+        /**
+         * Runs {@code task} as a task of this loop on the caller's thread, or not at all if the loop has other work.
+         * Its exceptions go to the caller. Returns whether it has run.
+         */
+        default boolean tryHere(Runnable task) {
+            return false;
+        }
+
         /** Runs {@code task} once, at least {@code delayNanos} later. Callable from any thread. */
         Timer schedule(long delayNanos, Runnable task);
 

@@ -238,6 +238,28 @@ public final class ThreadRuntime implements HostRuntime {
         }
 
         @Override
+        public boolean tryHere(Runnable task) {
+            // Callers give way to the loop's thread, or a stream of them could delay its timers for ever.
+            if (waiting || closing || !busy.compareAndSet(false, true)) {
+                return false;
+            }
+            try {
+                if (!tasks.isEmpty()) {
+                    return false;
+                }
+                caller = Thread.currentThread();
+                task.run();
+                return true;
+            } finally {
+                caller = null;
+                release();
+                if (outlived) {
+                    runLateTasks();
+                }
+            }
+        }
+
+        @Override
         public Timer schedule(long delayNanos, Runnable task) {
             Pending timer = new Pending(clock.monotonicNanos() + Math.max(0, delayNanos), task);
             if (Thread.currentThread() == thread) {

@@ -3,6 +3,8 @@ package io.concordat.engine;
 import io.concordat.api.Changes;
 import io.concordat.api.Condition;
 import io.concordat.api.GroupStatus;
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -181,6 +184,12 @@ public final class ReplicaHost implements AutoCloseable {
                 leader,
                 now.getCommitIndex(),
                 now.getAppliedIndex());
+    }
+
+    /** As {@link io.concordat.api.Group#queryStale}. {@code callbacks} completes a read that had to wait. */
+    public CompletableFuture<Outcome> queryStale(
+            int group, Bytes query, long position, long timeoutNanos, Executor callbacks) {
+        return replica(group).parts.staleReads.query(query, position, timeoutNanos, callbacks);
     }
 
     /** As {@link io.concordat.api.Node#transferLeadership}. */

@@ -9,6 +9,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.MemberNames;
+import io.concordat.client.ClientGroup;
 import io.concordat.client.internal.Futures;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
@@ -449,7 +450,7 @@ public final class RunningNode extends HostedNode {
         if (clientsEpoch < epochs.known().epoch()) {
             followWithClients();
         }
-        return clients.group(name);
+        return withOwnMember((ClientGroup) clients.group(name));
     }
 
     private synchronized ClientFile clientFile() {

@@ -5,16 +5,19 @@ import io.concordat.api.Condition;
 import io.concordat.api.Group;
 import io.concordat.api.GroupStatus;
 import io.concordat.api.Node;
+import io.concordat.api.Outcome;
 import io.concordat.api.StateMachine;
 import io.concordat.api.TypedGroup;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.MachineVersions;
 import io.concordat.client.ClientException;
+import io.concordat.client.ClientGroup;
 import io.concordat.client.ClusterChanges;
 import io.concordat.client.MemberAddress;
 import io.concordat.config.Settings;
 import io.concordat.config.internal.FaultModel;
+import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
@@ -202,9 +205,25 @@ public final class TestCluster implements AutoCloseable {
         return node;
     }
 
-    /** The group through a client of the cluster's own. It stays usable whichever member stops. */
+    /**
+     * The group through a client of the cluster's own. It stays usable whichever member stops. The first running
+     * member answers its stale reads.
+     */
     public Group group(String name) {
-        return clients.group(name).mappingOutcomes(diagnosis(name)::explain);
+        return clients.group(name).mappingOutcomes(diagnosis(name)::explain).withMember(firstRunning(name));
+    }
+
+    private ClientGroup.OwnMember firstRunning(String group) {
+        return (query, position, timeoutNanos) -> {
+            List<Node> nodes = hosting(runningNodes(), group);
+            return nodes.isEmpty()
+                    ? CompletableFuture.completedFuture(
+                            new Outcome.Refused(ErrorCode.NOT_READY.name(), "no member is running"))
+                    : nodes.get(0)
+                            .group(group)
+                            .within(Duration.ofNanos(timeoutNanos))
+                            .queryStale(query, position);
+        };
     }
 
     public <Q, R> TypedGroup<Q, R> group(String name, Codec.Pair<Q, R> codec) {

@@ -33,12 +33,31 @@ public final class PooledLoop implements Loop {
     public void execute(Runnable task) {
         tasks.add(task);
         if (unfinished.getAndIncrement() == 0) {
-            try {
-                threads.execute(this::runAll);
-            } catch (RejectedExecutionException closed) {
-                // As in any loop of a closed runtime, the task is dropped.
-                tasks.clear();
+            startThread();
+        }
+    }
+
+    @Override
+    public boolean tryHere(Runnable task) {
+        if (!unfinished.compareAndSet(0, 1)) {
+            return false;
+        }
+        try {
+            task.run();
+            return true;
+        } finally {
+            if (unfinished.decrementAndGet() != 0) {
+                startThread();
             }
+        }
+    }
+
+    private void startThread() {
+        try {
+            threads.execute(this::runAll);
+        } catch (RejectedExecutionException closed) {
+            // As in any loop of a closed runtime, the task is dropped.
+            tasks.clear();
         }
     }
 

@@ -484,6 +484,7 @@ public final class ClientCore {
     }
 
     private void accepted(GroupConnection connection, Answer answer) {
+        context.answeredAt(answer.position());
         Answer.Failure refusal = answer.refusal();
         if (!(answer instanceof Answer.OwnStatement) && (refusal == null || refusal.isBusy())) {
             served();

@@ -25,6 +25,7 @@ public final class ClientContext {
     public final FlowControl flow;
     public final ConnectionErrors errors;
     private boolean closed;
+    private volatile long position;
 
     /** Starts the loop. {@code known} is null for a client that stays in epoch 0. */
     public ClientContext(ClientSetup setup, @Nullable KnownEpochs known) {
@@ -43,6 +44,18 @@ public final class ClientContext {
 
     public void markClosed() {
         closed = true;
+    }
+
+    /** The highest log index of an accepted answer. Any thread. */
+    public long position() {
+        return position;
+    }
+
+    /** On the loop, before the caller gets the answer. */
+    public void answeredAt(long index) {
+        if (index > position) {
+            position = index;
+        }
     }
 
     public long now() {

@@ -122,6 +122,11 @@ public final class Messages {
             return Bytes.EMPTY;
         }
 
+        /** The index of a state that contains these results, or has given this answer; 0 for other answers. */
+        default long position() {
+            return 0;
+        }
+
         /** How many results or events it holds. */
         default int parts() {
             return this instanceof SessionEvents several
@@ -207,7 +212,12 @@ public final class Messages {
         }
 
         /** The results of the commands from {@code first} on, or a failure. */
-        record Results(Bytes session, long first, List<Outcome> outcomes, Failure failure) implements Answer {}
+        record Results(Bytes session, long first, List<Outcome> outcomes, Failure failure, long position)
+                implements Answer {
+            public Results(Bytes session, long first, List<Outcome> outcomes, Failure failure) {
+                this(session, first, outcomes, failure, 0);
+            }
+        }
 
         /**
          * The answer to OPEN (1), CLOSE (2) or KEEP_ALIVE (3); {@code number} is {@code first_number} on the wire.
@@ -229,7 +239,12 @@ public final class Messages {
         interface OwnStatement extends Named {}
 
         /** {@code ordered}: it answers a bundle, which has its place in the log. */
-        record QueryAnswer(long id, Bytes bytes, Failure failure, boolean ordered) implements Answer, Named {}
+        record QueryAnswer(long id, Bytes bytes, Failure failure, boolean ordered, long position)
+                implements Answer, Named {
+            public QueryAnswer(long id, Bytes bytes, Failure failure, boolean ordered) {
+                this(id, bytes, failure, ordered, 0);
+            }
+        }
 
         /** The result of an administrator's request: leader and term, a snapshot's index, or a payload. */
         record AdminAnswer(long id, int leader, long term, long index, Bytes payload, long epoch, Failure failure)
@@ -289,7 +304,7 @@ public final class Messages {
             }
             if (Bundle.Kind.values()[in.getKind()].asks()) {
                 ByteReader id = new ByteReader(session.slice(8, 8));
-                return new QueryAnswer(id.u64(), payload, failure, true);
+                return new QueryAnswer(id.u64(), payload, failure, true, failure.none() ? in.getIndex() : 0);
             }
             long first = in.getFirstNumber();
             if (in.getKind() != 0) {
@@ -310,7 +325,7 @@ public final class Messages {
             if (count < 1 || count > limits.bundleCommands()) {
                 throw new MalformedException(Integer.toUnsignedString(count) + " replies in one frame");
             }
-            return new Results(session, first, outcomes(payload, count), failure);
+            return new Results(session, first, outcomes(payload, count), failure, in.getIndex());
         }
 
         private static List<Outcome> outcomes(Bytes payload, int count) throws MalformedException {
@@ -346,7 +361,8 @@ public final class Messages {
                     in.getId(),
                     payload,
                     new Failure(in.getError(), in.getMessage(), in.getLeader(), true, in.getRetryAfterMillis()),
-                    false);
+                    false,
+                    in.getIndex());
         }
 
         private static Answer admin(ClientWire.AdminReply in, Bytes payload) {

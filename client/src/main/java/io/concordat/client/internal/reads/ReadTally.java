@@ -2,8 +2,11 @@ package io.concordat.client.internal.reads;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.client.internal.link.VouchedIndex;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -17,6 +20,7 @@ final class ReadTally {
     /** Digests, because an answer may be a megabyte long. */
     private final SortedMap<Integer, Hash> answers = new TreeMap<>();
 
+    private final SortedMap<Hash, List<Long>> positions = new TreeMap<>(Comparator.comparing(Hash::bytes));
     private int mostEqual;
 
     ReadTally(Collection<Integer> voters, int quorum) {
@@ -25,15 +29,22 @@ final class ReadTally {
     }
 
     /** Returns whether a quorum has now given this answer. */
-    boolean answered(int voter, Bytes answer) {
+    boolean answered(int voter, Bytes answer, long position) {
         if (!missing.remove(voter)) {
             return false;
         }
         Hash digest = Hash.of(answer);
         answers.put(voter, digest);
+        positions.computeIfAbsent(digest, same -> new ArrayList<>()).add(position);
         int equal = Collections.frequency(answers.values(), digest);
         mostEqual = Math.max(mostEqual, equal);
         return equal >= quorum;
+    }
+
+    /** Of the answer that a quorum has given. Less than half of a quorum is Byzantine. */
+    long position() {
+        List<Long> claims = Collections.max(positions.values(), Comparator.comparingInt(List::size));
+        return VouchedIndex.of(claims, (claims.size() + 1) / 2).orElseThrow();
     }
 
     void refused(int voter) {

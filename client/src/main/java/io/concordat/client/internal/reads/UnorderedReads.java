@@ -129,7 +129,7 @@ public final class UnorderedReads {
         if (!served) {
             read.tally.refused(voter);
         }
-        boolean agreed = served && read.tally.answered(voter, answer.bytes());
+        boolean agreed = served && read.tally.answered(voter, answer.bytes(), answer.position());
         if (!heardBefore && read.tally.heardQuorum()) {
             long took = context.now() - read.sentAt;
             bePatientFor(2 * took);
@@ -137,6 +137,7 @@ public final class UnorderedReads {
             read.giveUpAt = Math.min(read.giveUpAt, context.now() + Math.max(GRACE_NANOS, took));
         }
         if (agreed) {
+            context.answeredAt(read.tally.position());
             remove(answer.id());
             context.deliver(read.result, () -> read.result.complete(answer));
         } else if (read.tally.canAgreeWithout(absent)) {

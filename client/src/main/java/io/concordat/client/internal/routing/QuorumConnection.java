@@ -6,11 +6,13 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.client.internal.link.VouchedIndex;
 import io.concordat.transport.Frame;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * All members of a PBFT group as one connection. An answer counts when f+1 distinct members have sent it. Requests are
  * sent to every member, commands to the primary first.
+ *
+ * <p>If those members name different log indexes, the answer waits for further ones: see {@link VouchedIndex}.
  *
  * <p>If members refuse a command, it may still be executed: any member that has the signed bundle can propose it.
  * Confined to the client's loop.
@@ -32,7 +36,9 @@ final class QuorumConnection implements GroupConnection {
     private static final int MAX_DECIDED = 4_096;
 
     private final PrimaryFirst primaryFirst;
-    private final SortedMap<Integer, Map<Hash, Boolean>> pending = new TreeMap<>();
+    /** By member: the digests of its answers, each with the index that it has named last. */
+    private final SortedMap<Integer, Map<Hash, Long>> pending = new TreeMap<>();
+
     private final Map<RequestKey, Boolean> decided = bounded(MAX_DECIDED);
 
     /** Identifies what was asked, to ignore answers after the first decision. */
@@ -103,7 +109,7 @@ final class QuorumConnection implements GroupConnection {
                         several.session(),
                         several.first() + i,
                         List.of(several.events().get(i)));
-                if (agreed(member, digest(event))) {
+                if (agreed(member, event).isPresent()) {
                     accepted.add(event);
                 }
             }
@@ -112,14 +118,15 @@ final class QuorumConnection implements GroupConnection {
         if (answer instanceof Answer.Results results) {
             primaryFirst.received(member, results);
         }
-        Answer plain = withoutHints(answer);
-        RequestKey subject = subject(plain);
+        RequestKey subject = subject(answer);
         if (subject != null && decided.containsKey(subject)) {
             return List.of();
         }
-        if (!agreed(member, digest(plain))) {
+        OptionalLong position = agreed(member, answer);
+        if (position.isEmpty()) {
             return List.of();
         }
+        Answer plain = withoutHints(answer, position.getAsLong());
         if (subject != null) {
             decided.put(subject, true);
         }
@@ -129,18 +136,22 @@ final class QuorumConnection implements GroupConnection {
         return List.of(plain);
     }
 
-    /** Each member counts once per answer (P57). */
-    private boolean agreed(int member, Hash answer) {
-        pending.computeIfAbsent(member, m -> bounded(MAX_PENDING)).put(answer, true);
-        int same = 0;
-        for (Map<Hash, Boolean> answers : pending.values()) {
-            same += answers.containsKey(answer) ? 1 : 0;
+    /** The position of the answer, if it is decided now. Each member counts once per answer (P57). */
+    private OptionalLong agreed(int member, Answer answer) {
+        Hash digest = digest(answer);
+        pending.computeIfAbsent(member, m -> bounded(MAX_PENDING)).put(digest, answer.position());
+        List<Long> claims = new ArrayList<>();
+        for (Map<Hash, Long> answers : pending.values()) {
+            Long claim = answers.get(digest);
+            if (claim != null) {
+                claims.add(claim);
+            }
         }
-        if (same < primaryFirst.equal) {
-            return false;
+        OptionalLong position = VouchedIndex.of(claims, primaryFirst.equal);
+        if (position.isPresent()) {
+            pending.values().forEach(answers -> answers.remove(digest));
         }
-        pending.values().forEach(answers -> answers.remove(answer));
-        return true;
+        return position;
     }
 
     /** The digest is stored instead of the answer, which may be a megabyte long. */
@@ -181,15 +192,15 @@ final class QuorumConnection implements GroupConnection {
     }
 
     /** Removes what may differ between correct members: the leader's number and message texts. */
-    private static Answer withoutHints(Answer answer) {
+    private static Answer withoutHints(Answer answer, long position) {
         if (answer instanceof Answer.Results r) {
-            return new Answer.Results(r.session(), r.first(), r.outcomes(), plain(r.failure()));
+            return new Answer.Results(r.session(), r.first(), r.outcomes(), plain(r.failure()), position);
         }
         if (answer instanceof Answer.Control c) {
             return new Answer.Control(c.session(), c.kind(), c.number(), c.timeToLive(), plain(c.failure()));
         }
         if (answer instanceof Answer.QueryAnswer q) {
-            return new Answer.QueryAnswer(q.id(), q.bytes(), plain(q.failure()), q.ordered());
+            return new Answer.QueryAnswer(q.id(), q.bytes(), plain(q.failure()), q.ordered(), position);
         }
         return answer;
     }

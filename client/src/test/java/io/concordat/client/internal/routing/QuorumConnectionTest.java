@@ -110,4 +110,30 @@ class QuorumConnectionTest {
         return new Answer.SessionEvents(
                 SESSION, first, List.of(texts).stream().map(Bytes::utf8).toList());
     }
+
+    @Test
+    void oneMemberCannotLowerThePosition() {
+        quorum.received(1, at(0));
+        assertThat(quorum.received(2, at(40))).isEmpty();
+        assertThat(quorum.received(3, at(40))).containsExactly(at(40));
+    }
+
+    @Test
+    void oneMemberCannotMakeThePositionUnreachable() {
+        quorum.received(1, at(Long.MAX_VALUE));
+        assertThat(quorum.received(2, at(40))).isEmpty();
+        assertThat(quorum.received(3, at(40))).containsExactly(at(40));
+    }
+
+    @Test
+    void repeatedRepliesNeedNotNameTheSamePosition() {
+        quorum.received(1, at(47));
+        quorum.received(2, at(40));
+        assertThat(quorum.received(3, at(43))).containsExactly(at(43));
+    }
+
+    private static Answer at(long position) {
+        Answer.Results plain = (Answer.Results) result(1, "yes");
+        return new Answer.Results(SESSION, 1, plain.outcomes(), plain.failure(), position);
+    }
 }

@@ -22,6 +22,7 @@ public final class GroupParts {
     public final KeptSnapshots snapshots;
     public final FirstEpochPeers firstPeers;
     public final StateStanding standing;
+    public final StaleReads staleReads;
     public final RepairPauses repairPauses = new RepairPauses();
     public final ExecutedRuns runs = new ExecutedRuns();
 
@@ -38,6 +39,11 @@ public final class GroupParts {
         this.loop = node.shared().protocolLoop(id, "group-" + name);
         this.peers = peers;
         this.standing = new StateStanding(node, id);
+        this.staleReads = new StaleReads(
+                loop("apply"),
+                node.readLoop(),
+                node.setup().runtime().clock(),
+                node.setup().limits());
         this.firstPeers = new FirstEpochPeers(node, name, opened.firstRules());
         this.snapshots =
                 new KeptSnapshots(node, opened, loop, (to, message) -> loop.execute(() -> peers.send(to, message)));

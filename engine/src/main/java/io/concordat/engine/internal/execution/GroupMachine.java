@@ -526,6 +526,10 @@ public final class GroupMachine {
         return frozen;
     }
 
+    public boolean hasDurableStore() {
+        return user.hasDurableStore();
+    }
+
     public boolean isOpen(Bytes session) {
         return sessions.find(session) != null;
     }

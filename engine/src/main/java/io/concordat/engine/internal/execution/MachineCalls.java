@@ -8,6 +8,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -26,6 +27,9 @@ public final class MachineCalls {
     private long begun;
     private volatile @Nullable Call running;
     private volatile boolean cancelled;
+    /** Whether an interrupt during the running call is meant for the owner of its thread. */
+    private volatile boolean keepsInterrupt;
+
     private BooleanSupplier unsettled = () -> false;
     private @Nullable OldRevisionCall old;
 
@@ -65,6 +69,16 @@ public final class MachineCalls {
 
     boolean settles() {
         return !unsettled.getAsBoolean();
+    }
+
+    /** For a call on a thread of the program, which must not lose an interrupt that arrives meanwhile. */
+    public <T> T keepingInterrupts(Supplier<T> call) {
+        keepsInterrupt = true;
+        try {
+            return call.get();
+        } finally {
+            keepsInterrupt = false;
+        }
     }
 
     /** Makes a call that must change nothing. */
@@ -108,7 +122,7 @@ public final class MachineCalls {
         running = null;
         if (interruptedBefore) {
             Thread.currentThread().interrupt();
-        } else {
+        } else if (!keepsInterrupt) {
             Thread.interrupted();
         }
     }
@@ -131,6 +145,7 @@ public final class MachineCalls {
     /** Interrupts {@code call} if it still runs. Any thread. */
     public synchronized void interrupt(Call call) {
         if (call.equals(running)) {
+            keepsInterrupt = false;
             call.thread().interrupt();
         }
     }
@@ -140,7 +155,7 @@ public final class MachineCalls {
         cancelled = true;
         Call call = running;
         if (call != null) {
-            call.thread().interrupt();
+            interrupt(call);
         }
     }
 

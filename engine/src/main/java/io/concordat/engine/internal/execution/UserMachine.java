@@ -132,6 +132,10 @@ public final class UserMachine {
         }
     }
 
+    boolean hasDurableStore() {
+        return store != null;
+    }
+
     /** Only a machine with a structure of its own has a reason to override {@code freeze}, and so to fail in it. */
     boolean hasOwnStructure() {
         try {

@@ -132,7 +132,7 @@ final class LocalMember extends HostedNode {
     @Override
     public Group group(String name) {
         clients.follow(epochs.known());
-        return clients.group(name);
+        return withOwnMember(clients.group(name));
     }
 
     @Override

@@ -2,12 +2,15 @@ package io.concordat.node.internal.member;
 
 import io.concordat.api.Changes;
 import io.concordat.api.Condition;
+import io.concordat.api.Group;
 import io.concordat.api.GroupStatus;
 import io.concordat.api.Node;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.MemberIdentity;
+import io.concordat.client.ClientGroup;
 import io.concordat.crypto.Signer;
+import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
 import io.concordat.engine.disk.StorageException;
@@ -39,6 +42,8 @@ public abstract class HostedNode implements Node, MemberIdentity {
     private final NodeKeys keys;
     /** Groups are never removed or renamed. */
     private final SortedMap<String, Integer> numbers = new ConcurrentSkipListMap<>();
+
+    private final SortedMap<String, Group> views = new ConcurrentSkipListMap<>();
 
     /**
      * Starts the replicas. After an exception, disk, transport and runtime still belong to the caller.
@@ -84,6 +89,14 @@ public abstract class HostedNode implements Node, MemberIdentity {
             throw new IllegalArgumentException("no group '" + group + "'; there are " + numbers.keySet());
         }
         return number;
+    }
+
+    /** Lets the node's {@code client} of a group read this member. */
+    protected final Group withOwnMember(ClientGroup client) {
+        return views.computeIfAbsent(
+                client.name(),
+                name -> client.withMember((query, position, timeoutNanos) ->
+                        host.queryStale(number(name), query, position, timeoutNanos, ChangeFeed.LISTENERS)));
     }
 
     @Override

@@ -1,0 +1,67 @@
+package io.concordat.engine.internal.apply;
+
+import io.concordat.api.Condition;
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.context.Conditions;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.StaleReads;
+import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.error.ErrorCode;
+import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Answers {@link StaleReads} in one epoch, unless the state is in doubt. Confined to the applying loop. */
+final class StaleAnswers implements StaleReads.State {
+    private static final Outcome STOPPED = StaleReads.notReady("this member has stopped");
+
+    private final StateStanding standing;
+    private final Conditions conditions;
+    private final DivergenceWatch divergence;
+    private final MachineCalls calls;
+    private final Supplier<@Nullable GroupMachine> running;
+
+    /** {@code running} returns null once the replica has stopped, which may be in the middle of a command. */
+    StaleAnswers(
+            ReplicaContext context,
+            DivergenceWatch divergence,
+            MachineCalls calls,
+            Supplier<@Nullable GroupMachine> running) {
+        this.standing = context.parts().standing;
+        this.conditions = context.conditions();
+        this.divergence = divergence;
+        this.calls = calls;
+        this.running = running;
+    }
+
+    /** An interrupt would close the file channels of a durable store. */
+    @Override
+    public boolean toleratesInterrupts() {
+        GroupMachine machine = running.get();
+        return machine == null || !machine.hasDurableStore();
+    }
+
+    @Override
+    public Outcome answer(Bytes query) {
+        GroupMachine machine = running.get();
+        if (machine == null) {
+            return STOPPED;
+        }
+        if (standing.outvoted() || divergence.disputed() || conditions.holds(Condition.STATES_DIFFER)) {
+            return StaleReads.notReady("the state of this member differs from that of other members");
+        }
+        if (conditions.holds(Condition.REMOVED)) {
+            return StaleReads.notReady("this node was removed from the cluster");
+        }
+        try {
+            return new Outcome.Reply(calls.keepingInterrupts(() -> machine.query(query)));
+        } catch (CancellationException e) {
+            return STOPPED;
+        } catch (IllegalStateException e) {
+            return new Outcome.Refused(ErrorCode.INTERNAL.name(), String.valueOf(e.getMessage()));
+        }
+    }
+}
