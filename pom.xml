@@ -59,7 +59,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <corretto.version>2.5.0</corretto.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <!-- Generated code runs with protobuf 3 and 4 only if it is generated and compiled with 3 (ADR "Shared libraries"). -->
+    <!-- Generated code runs with protobuf 3 and 4 only if it is generated and compiled with 3 (compatibility/README.md). -->
     <protoc.version>3.21.12</protoc.version>
     <protobuf.compile.version>3.25.8</protobuf.compile.version>
     <slf4j.version>2.0.20</slf4j.version>
