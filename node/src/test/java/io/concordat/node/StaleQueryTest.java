@@ -1,5 +1,6 @@
 package io.concordat.node;
 
+import static io.concordat.node.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,12 +14,16 @@ import io.concordat.api.Outcome;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.remote.ConcordatClient;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 @Timeout(120)
@@ -48,6 +53,20 @@ class StaleQueryTest {
             cluster.stop(1);
             cluster.stop(2);
             assertThat(read(cluster.group("g"), cluster.group("g").position())).isEqualTo("second");
+        }
+    }
+
+    @Test
+    void aLearnerTakesThePositionOfARemoteClient(@TempDir Path directory) throws Exception {
+        try (PortCluster cluster = new PortCluster(directory, "raft", 1, Map.of("groups", "g", "jvm.heap", "256MiB"))) {
+            cluster.program = node -> node.host("g", Register::new);
+            cluster.startAll();
+            Node learner = cluster.running.get(cluster.join());
+            try (ConcordatClient client = ConcordatClient.connect(directory.resolve("client.toml"))) {
+                Group remote = client.group("g");
+                assertThat(read(learner.group("g"), write(remote, "first"))).isEqualTo("first");
+                assertThatThrownBy(() -> remote.queryStale(VALUE, 0)).hasMessageContaining("no member of its own");
+            }
         }
     }
 
@@ -122,9 +141,8 @@ class StaleQueryTest {
                 .start()) {
             write(cluster.group("g"), "first");
             Node node = cluster.node(1);
-            while (node.conditions().stream().noneMatch(each -> each.code().equals(Condition.STATES_DIFFER))) {
-                Thread.sleep(10);
-            }
+            eventually("the difference is found", () -> node.conditions().stream()
+                    .anyMatch(each -> each.code().equals(Condition.STATES_DIFFER)));
             assertRefused(node.group("g").queryStale(VALUE, 0), "NOT_READY", "differs");
         }
     }

@@ -21,7 +21,10 @@ class ListenersOfDifferingMembersTest {
     private static ScriptedChanges start(String protocol, Map<String, String> settings) {
         return ScriptedChanges.withGroups(
                 ScriptedChanges.plan(protocol, protocol.equals("raft") ? 3 : 4, settings)
-                        .with(plan -> plan.listeners = true),
+                        .with(plan -> {
+                            plan.listeners = true;
+                            plan.staleReads = true;
+                        }),
                 1);
     }
 

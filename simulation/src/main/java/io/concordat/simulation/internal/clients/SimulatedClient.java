@@ -69,6 +69,7 @@ public final class SimulatedClient {
     private long pausedUntil;
     private @Nullable SimulatedServiceClient services;
     private @Nullable SimulatedLimiterClient limiter;
+    private @Nullable StaleReader staleReader;
     private boolean opening;
     private boolean quiet;
     private boolean rests;
@@ -195,6 +196,7 @@ public final class SimulatedClient {
                     client, next.toString(), cluster.plan.faults.contains(FaultKind.CLOCK_DRIFT), invariants.locks);
             limiter = cluster.plan.limiter ? new SimulatedLimiterClient(client, invariants.rates) : null;
         }
+        staleReader = cluster.plan.staleReads ? new StaleReader(cluster, group, client, random) : null;
         if (listener != null) {
             listener.start(client, next);
         }
@@ -402,6 +404,7 @@ public final class SimulatedClient {
             CommandPosition position = new CommandPosition(in.u64(), in.u32());
             Bytes result = in.raw(in.remaining());
             invariants.clients.answered(() -> "command " + id, begun, position.order(), false);
+            readStale(position.index());
             Bytes executed = invariants.execution.resultAt(position);
             if (!result.equals(executed)) {
                 invariants.checks.violated(
@@ -440,8 +443,15 @@ public final class SimulatedClient {
             long index = in.u64();
             invariants.clients.answered(() -> "query " + query, begun, CommandPosition.afterBatch(index), true);
             invariants.clients.read(index, query, in.raw(in.remaining()));
+            readStale(index);
         } catch (MalformedException e) {
             invariants.checks.violated("reply-well-formed", "query " + query + ": " + answer);
+        }
+    }
+
+    private void readStale(long repliedAt) {
+        if (staleReader != null) {
+            staleReader.replied(repliedAt);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.cluster;
 
+import io.concordat.api.Outcome;
 import io.concordat.api.StateMachine;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
@@ -41,6 +42,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -224,6 +227,18 @@ public final class SimulatedNode {
     /** For reports. */
     public String describe(int group) {
         return "knows epoch " + files.history().epoch() + ", " + monitor(group).describe();
+    }
+
+    /** The node's program reads its own member. {@code then} is not called if that is down or lacks the group. */
+    public void queryStale(int group, Bytes query, long position, Consumer<Outcome> then) {
+        ReplicaHost running = host;
+        if (running != null && running.groups().containsKey(group)) {
+            world.time.after(1_000, incarnation, Activity.WORKLOAD, () -> {
+                CompletableFuture<Void> unused = running.queryStale(
+                                group, query, position, 2_000_000_000L, Runnable::run)
+                        .thenAccept(then);
+            });
+        }
     }
 
     /** A handshake has brought these certificates. */

@@ -18,6 +18,7 @@ public final class Invariants {
     public final ExecutionInvariants execution;
     public final ClientInvariants clients;
     public final FeedInvariants feed;
+    public final PositionInvariants positions;
     public final LockHolders locks;
     public final RateAdmissions rates;
     public final StateInvariants states;
@@ -34,6 +35,7 @@ public final class Invariants {
         clients = new ClientInvariants(checks, model);
         machine = new MachineInvariants(checks, model);
         feed = new FeedInvariants(checks);
+        positions = new PositionInvariants(checks);
         locks = new LockHolders(checks);
         rates = new RateAdmissions(checks, now);
         states = new StateInvariants(checks);

@@ -240,6 +240,7 @@ public final class ObservedMachine implements StateMachine {
     public void settled(long settledIndex, long clusterNanos) {
         reports.lastCallStands();
         invariants.feed.settled(node, settledIndex);
+        invariants.positions.settled(settledIndex);
         machine.settled(settledIndex, clusterNanos);
     }
 

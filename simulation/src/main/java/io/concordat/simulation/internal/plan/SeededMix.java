@@ -47,9 +47,11 @@ public final class SeededMix {
         if (plan.workload.equals(SimulationPlan.REGISTERS) && plan.perMember == null) {
             drawMachine();
             plan.listeners |= plan.load == null && random.chance(0.3);
+            plan.staleReads |= plan.load == null && random.chance(0.3);
         }
         plan.mix += "limiter=" + plan.limiter + " invalidChanges=" + plan.invalidChanges + " oneElectionTurn="
-                + plan.oneElectionTurn + " lateRollbacks=" + plan.lateRollbacks + " listeners=" + plan.listeners + " "
+                + plan.oneElectionTurn + " lateRollbacks=" + plan.lateRollbacks + " listeners=" + plan.listeners
+                + " staleReads=" + plan.staleReads + " "
                 + settings;
         settings.putAll(plan.settings.values());
         plan.settings = Settings.of(settings);

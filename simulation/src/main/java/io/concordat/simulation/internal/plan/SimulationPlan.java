@@ -78,6 +78,9 @@ public final class SimulationPlan implements Cloneable {
     /** A client of each group follows its changes. The invariants need a machine that publishes none of its own. */
     public boolean listeners;
 
+    /** After each reply, some member answers a stale read at the position of that client. */
+    public boolean staleReads;
+
     public boolean invalidChanges;
     public boolean lateRollbacks;
 

@@ -91,6 +91,16 @@ public final class SimulatedRuntime implements HostRuntime {
             });
         }
 
+        /** Where work costs time, tasks may also wait for a core, so the loop never counts as idle. */
+        @Override
+        public boolean tryHere(Runnable task) {
+            boolean idle = last < time.now() && incarnation.cpu().equals(ProcessCpu.FREE);
+            if (idle) {
+                task.run();
+            }
+            return idle;
+        }
+
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
             incarnation.effect();

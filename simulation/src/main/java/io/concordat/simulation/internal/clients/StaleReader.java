@@ -1,0 +1,51 @@
+package io.concordat.simulation.internal.clients;
+
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
+import io.concordat.client.ClientGroup;
+import io.concordat.client.ClusterClient;
+import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.simulation.internal.cluster.SimulatedCluster;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.invariants.Invariants;
+import java.time.Duration;
+import java.util.List;
+
+/** Takes a client's position to the program of any correct member, which reads its own state there. */
+final class StaleReader {
+    private final SimulatedCluster cluster;
+    private final int group;
+    private final Invariants invariants;
+    private final ClientGroup client;
+    private final RandomSource random;
+
+    StaleReader(SimulatedCluster cluster, int group, ClusterClient client, RandomSource random) {
+        this.cluster = cluster;
+        this.group = group;
+        this.invariants = cluster.invariantsOf(group);
+        this.client = new ClientGroup("simulated", client, Duration.ZERO, Duration.ZERO);
+        this.random = random;
+    }
+
+    /** The client has a reply from the batch at {@code index}. */
+    void replied(long index) {
+        invariants.positions.replied(index, client.position());
+        List<SimulatedNode> members = cluster.correctNodes();
+        if (!members.isEmpty()) {
+            read(members.get(random.below(members.size())), random.chance(0.2) ? 0 : client.position());
+        }
+    }
+
+    private void read(SimulatedNode node, long position) {
+        Bytes query = cluster.plan.workload.query().next(random);
+        invariants.clients.asks(query);
+        node.queryStale(group, query, position, outcome -> {
+            if (outcome instanceof Outcome.Reply reply) {
+                Bytes answer = reply.bytes();
+                long index = answer.u64(0);
+                invariants.positions.read(node.number, position, index);
+                invariants.clients.read(index, query, answer.slice(Long.BYTES, answer.length() - Long.BYTES));
+            }
+        });
+    }
+}
