@@ -1,6 +1,7 @@
 package io.concordat.simulation.internal.clients;
 
 import io.concordat.api.Outcome;
+import io.concordat.api.OutcomeException;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
@@ -108,9 +109,7 @@ public final class SimulatedLimiterClient {
 
     private void decideLocally(Limited limited, long cost) {
         Runnable admitted = admissions.asks(limited.name(), cost, limited.limit());
-        Verdict here = local.decideHere(limited.name(), cost);
-        CompletableFuture<Verdict> verdict =
-                here == null ? local.ask(limited.name(), cost) : CompletableFuture.completedFuture(here);
+        CompletableFuture<Verdict> verdict = verdict(limited.name(), cost);
         CompletableFuture<?> unused = verdict.whenComplete((decided, noLimit) -> {
             if (decided == Verdict.ADMITTED) {
                 admitted.run();
@@ -118,6 +117,16 @@ public final class SimulatedLimiterClient {
                 store(limited);
             }
         });
+    }
+
+    private CompletableFuture<Verdict> verdict(String name, long cost) {
+        try {
+            Verdict here = local.decideHere(name, cost);
+            return here == null ? local.ask(name, cost) : CompletableFuture.completedFuture(here);
+        } catch (IllegalStateException
+                | OutcomeException refused) { // In an outage, the limiter repeats its last lasting refusal.
+            return CompletableFuture.failedFuture(refused);
+        }
     }
 
     private void take(Limited limited, long cost) {
