@@ -50,6 +50,9 @@ class ApplicationStartTest {
             assertThat(Sum.add(node, "advised", 1)).isEqualTo(1);
             assertThat(Sum.add(node, "prototype", 2)).isEqualTo(2);
             assertThat(Sum.add(node, "renamed", 3)).isEqualTo(3);
+            TypedGroup<Sum.Add, Long> advised = new TypedGroup<>(node.group("advised"), Sum.CODEC);
+            assertThat(advised.queryStale(new Sum.Add(0), advised.position()).join())
+                    .isEqualTo(1);
             assertThatThrownBy(() -> node.group("injected")).hasMessageContaining("no group");
         }
     }
