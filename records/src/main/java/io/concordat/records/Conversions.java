@@ -13,6 +13,8 @@ import com.fasterxml.jackson.databind.deser.std.PrimitiveArrayDeserializers;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.concordat.records.internal.cbor.IrregularInput;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -77,7 +79,11 @@ final class Conversions extends BeanDeserializerModifier {
     @Override
     public KeyDeserializer modifyKeyDeserializer(
             DeserializationConfig config, JavaType type, KeyDeserializer standard) {
-        if (!isNumber(type.getRawClass())) {
+        if (type.hasRawClass(BigInteger.class)) {
+            return new BigNumberKeys(BigInteger::new);
+        } else if (type.hasRawClass(BigDecimal.class)) {
+            return new BigNumberKeys(BigDecimal::new);
+        } else if (!isNumber(type.getRawClass())) {
             return standard;
         }
         return new KeyDeserializer() {

@@ -31,7 +31,8 @@ final class ValueReader<T> {
     T read(Bytes bytes, @Nullable OldRevisionCall old) throws IOException {
         try {
             RegularCbor.check(bytes, InputLimits::checkDepth);
-            return read(regular, factory -> parser(factory, bytes));
+            ObjectReader reader = old == null ? regular : regular.withAttribute(OldRevisionCall.class, old);
+            return read(reader, factory -> parser(factory, bytes));
         } catch (IOException | RuntimeException refusal) {
             if (old == null) {
                 throw refusal;

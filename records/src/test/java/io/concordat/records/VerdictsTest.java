@@ -3,6 +3,7 @@ package io.concordat.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import io.concordat.bytes.Bytes;
@@ -12,11 +13,13 @@ import io.concordat.records.ChangedBytes.Big;
 import io.concordat.records.ChangedBytes.Count;
 import io.concordat.records.ChangedBytes.Text;
 import io.concordat.runtime.internal.OldRevisionCall;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -93,6 +96,22 @@ class VerdictsTest {
         assertThatThrownBy(() -> decode(4, Count.class, Bytes.fromHex("a16161")))
                 .isInstanceOf(MalformedException.class);
         assertThat(reported).isEmpty();
+    }
+
+    record BigKeys(Map<BigInteger, String> whole, Map<BigDecimal, String> decimal) {}
+
+    /** Release 0.4 has stored such values. Whether it could write the longest keys depended on its Jackson. */
+    @ParameterizedTest
+    @CsvSource({"1, 1000, 0", "1, -1000, 0", "2048, 2, 0", "7998, -1000, 1"})
+    void everySupportedBigNumberStaysReadableAsAKey(int bits, int scale, int reportsInOldLog) throws Exception {
+        BigInteger number = BigInteger.ONE.shiftLeft(bits).negate();
+        BigKeys value = new BigKeys(Map.of(number, "a"), Map.of(new BigDecimal(number, scale), "b"));
+        RecordCodec<BigKeys> codec = RecordCodec.of(BigKeys.class);
+        Bytes bytes = codec.encode(value);
+
+        assertThat(codec.decode(bytes)).isEqualTo(value);
+        Throwable refusal = catchThrowable(() -> decode(4, BigKeys.class, bytes));
+        assertThat(reported).as("the refusal: %s", refusal).hasSize(reportsInOldLog);
     }
 
     private <T> T decode(int revision, Class<T> type, Bytes bytes) throws MalformedException {
