@@ -99,7 +99,7 @@ public final class CommandLimits {
         long after = bundle(Settings.of(all));
         for (Dependent limit : DEPENDENTS) {
             long value = limit.value(present);
-            if (after >= before && value < limit.wanted(after)) {
+            if ((command != null || after >= before) && value < limit.wanted(after)) {
                 all.putIfAbsent(limit.key(), ByteSizes.exact(limit.derived(after)));
             } else if (command != null && after < before && value == limit.derived(before)) {
                 long lower = Math.max(limit.usual(), limit.derived(after));

@@ -55,6 +55,15 @@ class CommandLimitsTest {
     }
 
     @Test
+    void aCommandBelowABundleThatNeverFittedGetsItsRoom() {
+        Settings acceptedEarlier = Settings.of(Map.of(CommandLimits.BUNDLE, "32MiB"));
+
+        assertThat(withCommand(acceptedEarlier, "20MiB").values())
+                .containsEntry("limits.receiving-bytes", "51MiB")
+                .containsEntry("limits.outbound-bytes", "81MiB");
+    }
+
+    @Test
     void aClusterMayKeepABundleThatItCannotReceiveButIsNotGivenOne() {
         assertThat(CommandLimits.violationAfter(ACCEPTED_EARLIER, ACCEPTED_EARLIER))
                 .isNull();
