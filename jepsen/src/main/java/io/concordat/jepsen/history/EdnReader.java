@@ -79,7 +79,7 @@ public final class EdnReader {
         while (true) {
             int c = peek();
             if (c == ';') {
-                while (c != '\n' && c != END) {
+                while (c != '\n' && c != '\r' && c != END) {
                     c = next();
                 }
             } else if (c != END && (c <= ' ' || c == ',' || c == '\uFEFF' || Character.isWhitespace(c))) {
@@ -102,8 +102,8 @@ public final class EdnReader {
             if (c == TextDecoder.MARK && flaw == null && !Character.isHighSurrogate(last)) {
                 flaw = new EdnException(TextDecoder.refusal(line));
             }
+            line += c == '\r' || (c == '\n' && last != '\r') ? 1 : 0;
             last = (char) c;
-            line += c == '\n' ? 1 : 0;
         }
         return c;
     }

@@ -52,7 +52,7 @@ class ExplanationTest {
             textBlock =
                     """
             write 1; read nil > 1; write 2; read nil > 1        | 7 5 1 | read 1, but B had written 2
-            read [7 nil]; write [7 1]; read [7 nil]             | 5 3   | read [7 nil]
+            read [7 nil]; write [7 1]; read [7 nil]             | 5 3   | read [7 nil] -> [7 nil]
             write [7 1]!; write [8 1]!; read [7 nil] > [7 1]    | 5 1   | write [7 1] (failed)
             write 1; write 2; cas [1 3]                         | 5 3 1 | found 1
             add 1; add 2; read nil > 1                          | 5 3   | the state could only be 3
@@ -70,7 +70,7 @@ class ExplanationTest {
     void textJsonAndPageBlameTheSameLines(String calls, String lines, String words) throws IOException {
         Explanation explanation = explainCalls(calls).orElseThrow();
         assertThat(List.of(explanation.text(), explanation.fields().toString(), explanation.page("")))
-                .allSatisfy(shown -> assertThat(shown)
+                .allSatisfy(shown -> assertThat(shown.replace("&gt;", ">"))
                         .contains(words)
                         .doesNotContain(":absent")
                         .containsPattern("(?s)lines? " + lines.replace(" ", "\\b.*lines? ")));
@@ -122,6 +122,18 @@ class ExplanationTest {
                 """;
         assertThat(explain(file).orElseThrow().text())
                 .contains("[\"r\",0,null]] (lines 2 and 4, :index 11 and 12, :time 500 and 900, process 3)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void everyLineEndingEndsACommentAndCountsOnce(String ending) throws IOException {
+        String file =
+                """
+                {:process 0 :type :invoke :f :read} ; a comment
+
+                {:process 0 :type :ok :f :read :value 7}
+                """;
+        assertThat(explain(file.replace("\n", ending)).orElseThrow().text()).contains("lines 1 and 3");
     }
 
     @Test

@@ -60,7 +60,7 @@ public final class Quotations {
             text = name + " " + value(o.result());
         } else {
             boolean silent = Objects.equals(o.argument(), o.result()) || o.result() == null;
-            text = silent && (o.argument() != null || operation.result() == null)
+            text = silent && (operation.argument() != null || operation.result() == null)
                     ? call
                     : call + " -> " + value(o.result());
         }
