@@ -189,7 +189,7 @@ public final class ReplicaHost implements AutoCloseable {
     /** As {@link io.concordat.api.Group#queryStale}. {@code callbacks} completes a read that had to wait. */
     public CompletableFuture<Outcome> queryStale(
             int group, Bytes query, long position, long timeoutNanos, Executor callbacks) {
-        return replica(group).parts.staleReads.query(query, position, timeoutNanos, callbacks);
+        return replica(group).parts.localReads.query(query, position, timeoutNanos, callbacks);
     }
 
     /** As {@link io.concordat.api.Node#transferLeadership}. */

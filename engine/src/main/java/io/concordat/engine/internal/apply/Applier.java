@@ -160,7 +160,7 @@ public final class Applier {
         this.metrics = first.metrics();
         this.applied = first.appliedIndex();
         StaleAnswers answers = new StaleAnswers(context, divergence, calls, () -> stopped ? null : machine);
-        context.parts().staleReads.attach(answers, applied, context.limits());
+        context.parts().localReads.attach(answers, applied, context.limits());
         loop.schedule(REFRESH_NANOS, guarded(this::refresh));
     }
 
@@ -504,7 +504,7 @@ public final class Applier {
         noteEnd();
         queries.reached(machine());
         awaited.reached(applied, this::freeze);
-        context.parts().staleReads.reached(index);
+        context.parts().localReads.reached(index);
     }
 
     /** The next epoch may write at once, so no read that this one has confirmed is answered from here on. */
@@ -533,7 +533,7 @@ public final class Applier {
             EndedState state = keepsState ? EndedState.of(machine(), snapshots.last()) : null;
             queries.refuseWaiting();
             awaited.missAll();
-            context.parts().staleReads.detach();
+            context.parts().localReads.detach();
             context.parts().runs.epochEnded();
             left = true;
             machine = null;

@@ -4,8 +4,8 @@ import io.concordat.api.Condition;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.context.Conditions;
+import io.concordat.engine.internal.context.LocalReads;
 import io.concordat.engine.internal.context.ReplicaContext;
-import io.concordat.engine.internal.context.StaleReads;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
@@ -14,9 +14,9 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers {@link StaleReads} in one epoch, unless the state is in doubt. Confined to the applying loop. */
-final class StaleAnswers implements StaleReads.State {
-    private static final Outcome STOPPED = StaleReads.notReady("this member has stopped");
+/** Answers {@link LocalReads} in one epoch, unless the state is in doubt. Confined to the applying loop. */
+final class StaleAnswers implements LocalReads.State {
+    private static final Outcome STOPPED = LocalReads.notReady("this member has stopped");
 
     private final StateStanding standing;
     private final Conditions conditions;
@@ -51,10 +51,10 @@ final class StaleAnswers implements StaleReads.State {
             return STOPPED;
         }
         if (standing.outvoted() || divergence.disputed() || conditions.holds(Condition.STATES_DIFFER)) {
-            return StaleReads.notReady("the state of this member differs from that of other members");
+            return LocalReads.notReady("the state of this member differs from that of other members");
         }
         if (conditions.holds(Condition.REMOVED)) {
-            return StaleReads.notReady("this node was removed from the cluster");
+            return LocalReads.notReady("this node was removed from the cluster");
         }
         try {
             return new Outcome.Reply(calls.keepingInterrupts(() -> machine.query(query)));

@@ -22,7 +22,7 @@ public final class GroupParts {
     public final KeptSnapshots snapshots;
     public final FirstEpochPeers firstPeers;
     public final StateStanding standing;
-    public final StaleReads staleReads;
+    public final LocalReads localReads;
     public final RepairPauses repairPauses = new RepairPauses();
     public final ExecutedRuns runs = new ExecutedRuns();
 
@@ -39,7 +39,7 @@ public final class GroupParts {
         this.loop = node.shared().protocolLoop(id, "group-" + name);
         this.peers = peers;
         this.standing = new StateStanding(node, id);
-        this.staleReads = new StaleReads(
+        this.localReads = new LocalReads(
                 loop("apply"),
                 node.readLoop(),
                 node.setup().runtime().clock(),

@@ -359,7 +359,7 @@ public final class GroupHost {
         stopped = true;
         peers.stop();
         parts.snapshots.store.checkpoints().stop();
-        parts.staleReads.stop(reason);
+        parts.localReads.stop(reason);
         Replica replica = current.get();
         if (replica == null) {
             parts.loop.execute(then);

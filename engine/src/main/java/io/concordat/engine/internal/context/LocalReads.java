@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * batch, an installation or a repair. While that loop is idle, the caller's thread runs the task. Other reads wait
  * here, even from one epoch to the next. Thread-safe.
  */
-public final class StaleReads {
+public final class LocalReads {
     /** Longer than a time slice, so that only a slow query sends other readers to the loop's thread. */
     private static final long TURN_NANOS = 20_000_000;
 
@@ -61,7 +61,7 @@ public final class StaleReads {
             long number, Bytes query, long position, long deadline, CallFuture<Outcome> result, Executor callbacks) {}
 
     /** {@code timers} must not call the state machine, so that deadlines hold while it blocks. */
-    StaleReads(Loop applying, Loop timers, Clock clock, Limits limits) {
+    LocalReads(Loop applying, Loop timers, Clock clock, Limits limits) {
         this.applying = applying;
         this.timers = timers;
         this.clock = clock;

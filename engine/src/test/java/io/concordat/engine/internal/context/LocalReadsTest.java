@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class StaleReadsTest {
+class LocalReadsTest {
     private final ThreadRuntime runtime = new ThreadRuntime("member");
-    private final StaleReads reads =
-            new StaleReads(runtime.newPooledLoop("apply"), runtime.newLoop("timers"), runtime.clock(), Limits.DEFAULTS);
+    private final LocalReads reads =
+            new LocalReads(runtime.newPooledLoop("apply"), runtime.newLoop("timers"), runtime.clock(), Limits.DEFAULTS);
 
-    private record NamesItsThread(boolean toleratesInterrupts) implements StaleReads.State {
+    private record NamesItsThread(boolean toleratesInterrupts) implements LocalReads.State {
         @Override
         public Outcome answer(Bytes query) {
             return thisThread();
