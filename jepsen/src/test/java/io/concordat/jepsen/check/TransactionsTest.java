@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,32 @@ class TransactionsTest {
             no-write-order     | 0 | [:w 0 1] [:w 1 1] / [:w 0 2] [:w 1 2] / [:r 0 1] [:r 1 2]
             """)
     void anAnomalyHasItsNameAndItsShortestCycle(String name, int length, String transactions) throws IOException {
+        Anomaly anomaly = gravest(transactions);
+        assertThat(anomaly.name()).isEqualTo(name);
+        assertThat(anomaly.cycle()).hasSize(length);
+    }
+
+    @Test
+    void writesWithoutAnOrderAreShownWithTheTransactionsThatForbidIt() throws IOException {
+        String needed = "[:w 0 1] [:w 1 1] / [:w 0 2] [:w 1 2] / [:r 0 1] [:r 1 2]";
+        String bystanders = " / [:r 0 1] / [:r 1 2]".repeat(4);
+        assertThat(gravest(needed + bystanders).operations())
+                .extracting(Operation::called)
+                .containsExactlyInAnyOrder(0, 1, 2);
+    }
+
+    @Test
+    void aLongProofThatWritesHaveNoOrderIsCutAndSaysSo() throws IOException {
+        StringBuilder relay = new StringBuilder("[:w 0 1] [:w 1 1] / [:r 1 1] [:w 0 2] [:w 2 1]");
+        for (int key = 2; key < 40; key++) {
+            relay.append(" / [:r " + key + " 1] [:w " + (key + 1) + " 1]");
+        }
+        Anomaly anomaly = gravest(relay + " / [:r 40 1] [:r 0 1]");
+        assertThat(anomaly.operations()).hasSize(26);
+        assertThat(anomaly.explanation()).contains("not shown");
+    }
+
+    private static Anomaly gravest(String transactions) throws IOException {
         StringBuilder text = new StringBuilder();
         for (String phase : transactions.split(";", -1)) {
             String[] concurrent = phase.split("/", -1);
@@ -76,9 +103,7 @@ class TransactionsTest {
         Interpretation read = Interpretation.builder(HistoryFile.load(new StringReader(text.toString())))
                 .build();
         assertThat(read.judge(budget()).validity()).isEqualTo(Validity.INVALID);
-        Anomaly anomaly = anomalies(read.judge(budget()).decisive().problem()).get(0);
-        assertThat(anomaly.name()).isEqualTo(name);
-        assertThat(anomaly.cycle()).hasSize(length);
+        return anomalies(read.judge(budget()).decisive().problem()).get(0);
     }
 
     @Tag("seeds")

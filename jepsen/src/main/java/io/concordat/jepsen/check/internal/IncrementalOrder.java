@@ -53,9 +53,9 @@ final class IncrementalOrder<C> {
         return order.clone();
     }
 
-    /** The causes along a path with the fewest added edges; null when there is no path. */
+    /** The causes along a path with the fewest added edges, whose nodes it reports; null when there is no path. */
     @Nullable
-    List<C> path(int from, int to) {
+    List<C> path(int from, int to, IntConsumer passed) {
         if (position[from] > position[to]) {
             return null;
         }
@@ -64,7 +64,9 @@ final class IncrementalOrder<C> {
             return null;
         }
         List<C> causes = new ArrayList<>();
+        passed.accept(from);
         for (int node = to; node != from; ) {
+            passed.accept(node);
             Arc<C> arc = Objects.requireNonNull(reachedBy.get(node));
             if (arc.cause != null) {
                 causes.add(arc.cause);

@@ -173,7 +173,7 @@ final class ListDependencies extends Dependencies {
                 .forEach(reader -> later.follow(reader, -1, missed(key)));
         if (snapshots && unseen.size() > 1) {
             chains.add(unseen.stream()
-                    .map(o -> new WriteChain(key, o, o, List.of(), graph.afterReads(o, List.of())))
+                    .map(o -> new WriteChain(key, o, o, graph.afterReads(o, List.of())))
                     .toList());
         }
     }

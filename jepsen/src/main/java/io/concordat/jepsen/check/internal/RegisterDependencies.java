@@ -109,7 +109,7 @@ final class RegisterDependencies extends Dependencies {
                 last = readers.updaters().get(0);
                 readers = byWriter.getOrDefault(last.id(), NOBODY);
             }
-            found.add(new WriteChain(key, first, last, readers.all(), graph.afterReads(last, readers.all())));
+            found.add(new WriteChain(key, first, last, graph.afterReads(last, readers.all())));
         }
         return found;
     }

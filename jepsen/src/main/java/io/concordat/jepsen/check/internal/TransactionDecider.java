@@ -9,6 +9,7 @@ import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.model.internal.IsolationLevel;
 import io.concordat.jepsen.model.internal.Transactions;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,8 @@ public final class TransactionDecider implements ExplainingDecider {
     /** Limits the attempt to find an order that respects real time, at a level that does not ask for one. */
     private static final long CHOICES_PER_NODE = 20;
 
-    private static final int READERS_SHOWN = 3;
+    /** One fewer than the search keeps, so that a longer proof is noticed. */
+    private static final int MOST_SHOWN = WriteOrderSearch.MOST_WITNESSES - 1;
 
     @Override
     public String name() {
@@ -102,31 +104,31 @@ public final class TransactionDecider implements ExplainingDecider {
         if (search.run(budget, Long.MAX_VALUE)) {
             return new Verdict.Valid(search.commits(), name());
         }
-        if (search.conflict().isEmpty()) {
+        WriteOrderSearch.Conflict conflict = search.conflict();
+        if (conflict == null) {
             return new Verdict.Unknown(
                     budget.spent(0) + ": no cycle or other anomaly was found, but the search for an order of the"
                             + " writes did not finish",
                     0,
                     name());
         }
-        return refute(conflict(search.conflict(), level), proof);
+        return refute(explain(conflict, level), proof);
     }
 
-    private static Anomaly conflict(List<WriteChain> pair, IsolationLevel level) {
-        Set<Operation> involved = new LinkedHashSet<>();
-        pair.forEach(chain -> involved.add(chain.first()));
-        for (WriteChain chain : pair) {
-            List<Operation> readers = chain.readers();
-            involved.add(chain.last());
-            involved.addAll(readers.subList(Math.max(0, readers.size() - READERS_SHOWN), readers.size()));
-        }
+    private static Anomaly explain(WriteOrderSearch.Conflict conflict, IsolationLevel level) {
+        Set<Operation> involved = new LinkedHashSet<>(
+                List.of(conflict.one().first(), conflict.other().first()));
+        involved.addAll(conflict.witnesses());
+        List<Operation> shown = new ArrayList<>(involved).subList(0, Math.min(involved.size(), MOST_SHOWN));
+        shown.subList(2, shown.size()).sort(Comparator.comparingInt(Operation::called));
         return new Anomaly(
                 "no-write-order",
                 level,
-                "A and B both updated key " + Anomaly.text(pair.get(0).key())
+                "A and B both updated key " + Anomaly.text(conflict.one().key())
                         + ". Whichever came first, some read would have returned another value."
-                        + (involved.size() > 2 ? " The others read what A or B wrote, or a value built on it." : ""),
-                List.copyOf(involved),
+                        + " Either order leads to a cycle among these transactions"
+                        + (involved.size() > shown.size() ? " and others that are not shown." : "."),
+                List.copyOf(shown),
                 List.of());
     }
 }

@@ -23,14 +23,39 @@ final class WriteOrderSearch {
     /** The nodes of a chain. Without snapshots, its first transaction starts where it commits. */
     private record Span(WriteChain chain, int start, int firstCommit, int lastCommit) {}
 
+    /**
+     * Two chains of which neither can come first.
+     *
+     * @param witnesses the transactions on the cycles that prove it; at most {@link #MOST_WITNESSES}
+     */
+    record Conflict(WriteChain one, WriteChain other, List<Operation> witnesses) {}
+
+    /** Why an order is impossible: the cycles that it would close, and the guesses on which these rest. */
+    private static final class Reason {
+        final Set<Choice> guesses = new HashSet<>();
+        final List<Operation> witnesses = new ArrayList<>();
+
+        void add(Reason other) {
+            guesses.addAll(other.guesses);
+            other.witnesses.forEach(this::witness);
+        }
+
+        void witness(Operation transaction) {
+            if (witnesses.size() < MOST_WITNESSES
+                    && witnesses.stream().noneMatch(known -> known.id() == transaction.id())) {
+                witnesses.add(transaction);
+            }
+        }
+    }
+
     /** That one chain precedes another. */
     private static final class Choice {
         final Span earlier;
         final Span later;
         final long number;
 
-        /** The guesses from which it follows. A guess follows from itself. */
-        final Set<Choice> guesses = new HashSet<>();
+        /** What rules out the opposite. A guess follows from itself. */
+        final Reason reason = new Reason();
 
         Choice(Span earlier, Span later, long number) {
             this.earlier = earlier;
@@ -39,6 +64,9 @@ final class WriteOrderSearch {
         }
     }
 
+    /** Every choice keeps its witnesses, and a proof may involve the whole history. */
+    static final int MOST_WITNESSES = 27;
+
     private final DependencyGraph graph;
     private final boolean snapshots;
     private final IncrementalOrder<Choice> order;
@@ -46,7 +74,7 @@ final class WriteOrderSearch {
     private final Map<Integer, List<Integer>> keysOfNode = new HashMap<>();
     private final BitSet unchecked = new BitSet();
     private final List<Choice> choices = new ArrayList<>();
-    private List<WriteChain> conflict = List.of();
+    private @Nullable Conflict conflict;
     private long made;
 
     /** Takes a graph without cycles, and the chains by key. */
@@ -94,8 +122,9 @@ final class WriteOrderSearch {
         return graph.commits(order.nodes());
     }
 
-    /** Two chains of which neither can come first; empty unless the search has proved that no order exists. */
-    List<WriteChain> conflict() {
+    /** Null unless the search has proved that no order exists. */
+    @Nullable
+    Conflict conflict() {
         return conflict;
     }
 
@@ -105,7 +134,7 @@ final class WriteOrderSearch {
     }
 
     private boolean separate(Span one, Span other) {
-        Set<Choice> against = obstacle(one, other);
+        Reason against = obstacle(one, other);
         if (against != null) {
             return force(other, one, against);
         }
@@ -114,7 +143,7 @@ final class WriteOrderSearch {
             return force(one, other, against);
         }
         Choice guess = middle(one) <= middle(other) ? choose(one, other) : choose(other, one);
-        guess.guesses.add(guess);
+        guess.reason.guesses.add(guess);
         return true;
     }
 
@@ -122,38 +151,43 @@ final class WriteOrderSearch {
         return (long) order.position(span.start) + order.position(span.chain.end());
     }
 
-    /** Makes a choice whose opposite the {@code blamed} guesses rule out, or else reverses a guess. */
-    private boolean force(Span first, Span second, Set<Choice> blamed) {
+    /** Makes a choice whose opposite {@code blamed} rules out, or else reverses a guess. */
+    private boolean force(Span first, Span second, Reason blamed) {
         Span earlier = first;
         Span later = second;
-        for (Set<Choice> more = obstacle(earlier, later); more != null; more = obstacle(earlier, later)) {
-            blamed.addAll(more);
-            if (blamed.isEmpty()) {
-                conflict = List.of(earlier.chain, later.chain);
+        for (Reason more = obstacle(earlier, later); more != null; more = obstacle(earlier, later)) {
+            blamed.add(more);
+            if (blamed.guesses.isEmpty()) {
+                conflict = new Conflict(earlier.chain, later.chain, blamed.witnesses);
                 return false;
             }
-            Choice wrong = Collections.max(blamed, Comparator.comparingLong(guess -> guess.number));
-            blamed.remove(wrong);
+            Choice wrong = Collections.max(blamed.guesses, Comparator.comparingLong(guess -> guess.number));
+            blamed.guesses.remove(wrong);
             retract(wrong);
             earlier = wrong.later;
             later = wrong.earlier;
         }
-        choose(earlier, later).guesses.addAll(blamed);
+        choose(earlier, later).reason.add(blamed);
         return true;
     }
 
-    /** The guesses with which this order would close a cycle; null when it closes none. */
-    private @Nullable Set<Choice> obstacle(Span earlier, Span later) {
-        List<Choice> path = order.path(later.firstCommit, earlier.chain.end());
+    /** Null when this order closes no cycle. */
+    private @Nullable Reason obstacle(Span earlier, Span later) {
+        Reason reason = new Reason();
+        IntConsumer passed = node -> {
+            if (!graph.isJunction(node)) {
+                reason.witness(graph.transaction(node));
+            }
+        };
+        List<Choice> path = order.path(later.firstCommit, earlier.chain.end(), passed);
         if (path == null && snapshots) {
-            path = order.path(later.start, earlier.lastCommit);
+            path = order.path(later.start, earlier.lastCommit, passed);
         }
         if (path == null) {
             return null;
         }
-        Set<Choice> guesses = new HashSet<>();
-        path.forEach(choice -> guesses.addAll(choice.guesses));
-        return guesses;
+        path.forEach(choice -> reason.add(choice.reason));
+        return reason;
     }
 
     private Choice choose(Span earlier, Span later) {
@@ -170,11 +204,11 @@ final class WriteOrderSearch {
     private void retract(Choice guess) {
         List<Choice> since = choices.subList(choices.lastIndexOf(guess), choices.size());
         for (Choice choice : since) {
-            if (choice.guesses.contains(guess)) {
+            if (choice.reason.guesses.contains(guess)) {
                 order.remove(choice.earlier.chain.end(), choice.later.firstCommit, choice);
                 order.remove(choice.earlier.lastCommit, choice.later.start, choice);
             }
         }
-        since.removeIf(choice -> choice.guesses.contains(guess));
+        since.removeIf(choice -> choice.reason.guesses.contains(guess));
     }
 }
