@@ -31,6 +31,14 @@ class AcceptanceFilesTest {
         assertThat(names()).doesNotHaveDuplicates();
     }
 
+    /** Without it, a script exits with 0 even after an expectation has failed. */
+    @Test
+    void everyScriptCallsFinish() {
+        assertThat(scripts)
+                .filteredOn(script -> SourceTree.read(script).lines().noneMatch(line -> line.startsWith("finish ")))
+                .isEmpty();
+    }
+
     @Test
     void everyCitedScriptExists() {
         List<String> texts = SourceTree.files(SourceTree.root(), ".md", ".sh", ".java").stream()
