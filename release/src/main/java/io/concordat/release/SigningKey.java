@@ -5,12 +5,17 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
 import org.bouncycastle.bcpg.ArmoredOutputStream;
 import org.bouncycastle.bcpg.HashAlgorithmTags;
 import org.bouncycastle.openpgp.PGPException;
 import org.bouncycastle.openpgp.PGPPrivateKey;
 import org.bouncycastle.openpgp.PGPPublicKey;
+import org.bouncycastle.openpgp.PGPPublicKeyRing;
 import org.bouncycastle.openpgp.PGPSecretKey;
 import org.bouncycastle.openpgp.PGPSecretKeyRing;
 import org.bouncycastle.openpgp.PGPSignature;
@@ -55,11 +60,31 @@ record SigningKey(PGPPublicKey publicKey, PGPPrivateKey privateKey) {
         if (ring.getPublicKey().hasRevocation()) {
             throw new IOException("the key has been revoked");
         }
-        OpenPGPCertificate certificate = new OpenPGPCertificate(ring.toCertificate());
+        OpenPGPCertificate certificate =
+                new OpenPGPCertificate(new PGPPublicKeyRing(List.of(withoutRevokedUsers(ring.getPublicKey()))));
         if (!certificate.getSigningKeys().contains(certificate.getPrimaryKey())) {
             throw new IOException("the primary key may not sign, and subkeys are not used;"
                     + " it needs a valid self-signature with the usage S, as gpg --list-keys shows it");
         }
+    }
+
+    /** Bouncy Castle may judge the whole key by a user ID that its owner has revoked. GnuPG ignores such an ID. */
+    private static PGPPublicKey withoutRevokedUsers(PGPPublicKey key) {
+        PGPPublicKey current = key;
+        for (Iterator<byte[]> users = key.getRawUserIDs(); users.hasNext(); ) {
+            byte[] user = users.next();
+            List<PGPSignature> signatures = new ArrayList<>();
+            key.getSignaturesForID(user).forEachRemaining(signatures::add);
+            boolean revoked = signatures.stream()
+                    .filter(signature -> signature.hasKeyIdentifier(key.getKeyIdentifier()))
+                    .max(Comparator.comparing(PGPSignature::getCreationTime))
+                    .filter(newest -> newest.getSignatureType() == PGPSignature.CERTIFICATION_REVOCATION)
+                    .isPresent();
+            if (revoked) {
+                current = PGPPublicKey.removeCertification(current, user);
+            }
+        }
+        return current;
     }
 
     private static Object firstObject(byte[] encoded) throws IOException {

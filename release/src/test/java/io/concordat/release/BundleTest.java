@@ -185,4 +185,30 @@ class BundleTest {
                         () -> SigningKey.read(newKey(60).generateSecretKeyRing().getEncoded(), PASSPHRASE))
                 .hasMessageContaining("expired");
     }
+
+    @Test
+    void aRevokedUserIdDoesNotCount() throws IOException, PGPException {
+        PGPSecretKeyRing ring = newKey(0).generateSecretKeyRing();
+        SigningKey owner = SigningKey.read(ring.getEncoded(), PASSPHRASE);
+        PGPPublicKey nameless = certify(owner, ring.getPublicKey(), "Throwaway", PGPSignature.CERTIFICATION_REVOCATION);
+        byte[] unusable =
+                PGPSecretKeyRing.insertOrReplacePublicKey(ring, nameless).getEncoded();
+        assertThatThrownBy(() -> SigningKey.read(unusable, PASSPHRASE)).hasMessageContaining("may not sign");
+        PGPPublicKey renamed = certify(owner, nameless, "Renamed", PGPSignature.POSITIVE_CERTIFICATION);
+        byte[] usable = PGPSecretKeyRing.insertOrReplacePublicKey(ring, renamed).getEncoded();
+        assertThat(SigningKey.read(usable, PASSPHRASE).fingerprint()).isEqualTo(owner.fingerprint());
+    }
+
+    private static PGPPublicKey certify(SigningKey owner, PGPPublicKey primary, String user, int type)
+            throws PGPException {
+        PGPSignatureGenerator generator = new PGPSignatureGenerator(
+                new BcPGPContentSignerBuilder(primary.getAlgorithm(), HashAlgorithmTags.SHA256), primary);
+        generator.init(type, owner.privateKey());
+        if (PGPSignature.isCertification(type)) {
+            PGPSignatureSubpacketGenerator usage = new PGPSignatureSubpacketGenerator();
+            usage.setKeyFlags(false, KeyFlags.CERTIFY_OTHER | KeyFlags.SIGN_DATA);
+            generator.setHashedSubpackets(usage.generate());
+        }
+        return PGPPublicKey.addCertification(primary, user, generator.generateCertification(user, primary));
+    }
 }
