@@ -104,6 +104,7 @@ public final class OutputDirectory implements Closeable {
             // A name such as new/. exists as soon as its parent does.
             if (!Files.isDirectory(target.path())) {
                 created.add(0, Files.createDirectory(target.path()));
+                target.syncName();
             }
         } else if (target.kind() != Kind.DIRECTORY) {
             throw ConfigRefused.usage(directory + " is not a directory", "a new or empty directory");

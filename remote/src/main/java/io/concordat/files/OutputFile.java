@@ -209,12 +209,7 @@ public final class OutputFile implements Closeable {
             inheritAccess(Files.readAttributes(target.path(), PosixFileAttributes.class));
         }
         Files.move(partial, target.path(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        // Windows cannot open a directory, nor can a user who may only write to it.
-        if (hasModes() && Files.isReadable(PathTarget.directoryOf(partial))) {
-            try (FileChannel names = FileChannel.open(PathTarget.directoryOf(partial))) {
-                names.force(true);
-            }
-        }
+        target.syncName();
     }
 
     private void inheritAccess(PosixFileAttributes old) throws IOException {

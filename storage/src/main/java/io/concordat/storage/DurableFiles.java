@@ -119,6 +119,9 @@ public final class DurableFiles {
         }
         boolean posix = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
         FileAttribute<?>[] mode = posix ? new FileAttribute<?>[] {OWNER_ONLY} : new FileAttribute<?>[0];
+        if (Files.notExists(parentOf(directory))) {
+            createDirectories(parentOf(directory));
+        }
         Files.createDirectories(directory, mode);
         sync(parentOf(directory));
     }
