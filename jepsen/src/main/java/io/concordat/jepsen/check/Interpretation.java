@@ -267,6 +267,10 @@ public final class Interpretation {
                     valuesInResults,
                     new Quotations(choices.recording)));
         }
+        if (verdict == Validity.VALID) {
+            DoubtfulAnswers.in(history.operations(), model, new Quotations(choices.recording))
+                    .ifPresent(notes::add);
+        }
         if (TimeOrder.contradicts(history)) {
             notes.add("the verdict follows the order of the file, which contradicts :time");
         }
