@@ -9,14 +9,11 @@ import java.nio.file.Path;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A power cut may undo a new directory, with all it holds, until its parent is synced. */
 class NewDirectoriesTest {
     @Test
-    @DisabledOnOs(OS.WINDOWS)
     void theParentOfEveryNewDirectoryIsSynced(@TempDir Path temporary) throws IOException {
         Path top = temporary.toRealPath();
         Path events = top.resolve("syncs.jfr");
