@@ -11,10 +11,12 @@
     <module>load</module>
     <module>turns</module>
     <module>concordat</module>
+    <module>ledger</module>
     <module>jgroups</module>
     <module>ratis</module>
     <module>jraft</module>
     <module>etcd</module>
+    <module>zookeeper</module>
   </modules>
   <properties>
     <maven.compiler.source>17</maven.compiler.source>

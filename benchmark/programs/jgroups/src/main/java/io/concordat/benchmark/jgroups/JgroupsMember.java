@@ -61,11 +61,7 @@ public final class JgroupsMember {
                 key == null ? ServerSocketFactory.getDefault() : key.context().getServerSocketFactory();
         try (JChannel channel = channel(self, basePort, arguments[2], key);
                 ServerSocket clients = sockets.createServerSocket(clientPort(basePort, self), 128, Loopback.ADDRESS)) {
-            RaftHandle raft = new RaftHandle(channel, new Counter());
-            channel.connect("benchmark");
-            if (!raft.log().useFsync()) {
-                throw new IllegalStateException("the log is not synced, so the comparison would be wrong");
-            }
+            RaftHandle raft = join(channel, new Counter());
             System.out.println("ready");
             while (true) {
                 Socket client = clients.accept();
@@ -79,8 +75,16 @@ public final class JgroupsMember {
         }
     }
 
-    private static JChannel channel(int self, int basePort, String directory, @Nullable SharedKey key)
-            throws Exception {
+    static RaftHandle join(JChannel channel, StateMachine machine) throws Exception {
+        RaftHandle raft = new RaftHandle(channel, machine);
+        channel.connect("benchmark");
+        if (!raft.log().useFsync()) {
+            throw new IllegalStateException("the log is not synced, so the comparison would be wrong");
+        }
+        return raft;
+    }
+
+    static JChannel channel(int self, int basePort, String directory, @Nullable SharedKey key) throws Exception {
         TCP tcp = new TCP();
         tcp.setBindAddress(Loopback.ADDRESS).setBindPort(basePort + self).setPortRange(0);
         tcp.tcpNodelay(true);

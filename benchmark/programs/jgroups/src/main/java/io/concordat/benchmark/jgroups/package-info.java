@@ -1,4 +1,4 @@
-/** A counter on jgroups-raft. */
+/** A counter and a ledger on jgroups-raft. */
 @NullMarked
 package io.concordat.benchmark.jgroups;
 

@@ -5,7 +5,6 @@ import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.error.RaftError;
-import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
@@ -19,20 +18,12 @@ final class JraftCounter extends StateMachineAdapter {
 
     private long value;
 
-    /** The client that waits for a command. SOFAJRaft itself runs it only if the command fails. */
-    record Waiting(RpcContext client) implements Closure {
-        @Override
-        public void run(Status failure) {
-            client.sendResponse(failure.toString());
-        }
-    }
-
     @Override
     public void onApply(Iterator commands) {
         for (; commands.hasNext(); commands.next()) {
             value++;
             if (commands.done() instanceof Waiting waiting) {
-                waiting.client().sendResponse(value);
+                waiting.caller().accept(value);
             }
         }
     }

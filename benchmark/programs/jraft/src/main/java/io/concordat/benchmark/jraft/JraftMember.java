@@ -2,6 +2,7 @@ package io.concordat.benchmark.jraft;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
+import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
@@ -22,11 +23,17 @@ public final class JraftMember {
     private JraftMember() {}
 
     public static void main(String[] arguments) throws InterruptedException {
+        start(arguments, new JraftCounter());
+        System.out.println("ready");
+        new CountDownLatch(1).await();
+    }
+
+    static Node start(String[] arguments, StateMachine machine) {
         JraftGroup group = new JraftGroup(Integer.parseInt(arguments[1]));
         PeerId self = group.member(Integer.parseInt(arguments[0]));
         NodeOptions options = new NodeOptions();
         options.setInitialConf(group.all());
-        options.setFsm(new JraftCounter());
+        options.setFsm(machine);
         options.setLogUri(Path.of(arguments[2], "log").toString());
         options.setRaftMetaUri(Path.of(arguments[2], "meta").toString());
         options.setSnapshotUri(Path.of(arguments[2], "snapshot").toString());
@@ -41,7 +48,7 @@ public final class JraftMember {
         server.registerProcessor(new RpcProcessor<Increment>() {
             @Override
             public void handleRequest(RpcContext client, Increment request) {
-                node.apply(new Task(ByteBuffer.wrap(request.payload()), new JraftCounter.Waiting(client)));
+                node.apply(new Task(ByteBuffer.wrap(request.payload()), new Waiting(client::sendResponse)));
             }
 
             @Override
@@ -49,7 +56,6 @@ public final class JraftMember {
                 return Increment.class.getName();
             }
         });
-        System.out.println("ready");
-        new CountDownLatch(1).await();
+        return node;
     }
 }

@@ -1,4 +1,4 @@
-/** A counter on SOFAJRaft. */
+/** A counter and a ledger on SOFAJRaft. */
 @NullMarked
 package io.concordat.benchmark.jraft;
 

@@ -2,16 +2,25 @@ package io.concordat.benchmark.load;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /** Keeps a fixed number of commands outstanding: each reply sends the next command. */
 final class ClosedLoop {
     private static final Duration LONGEST_DRAIN = Duration.ofSeconds(30);
+
+    /** Threads outlive a turn, as those of a server outlive a request. */
+    private static final ExecutorService THREADS = Executors.newCachedThreadPool();
 
     private final Recorder micros = new Recorder(3);
     private final AtomicInteger failed = new AtomicInteger();
@@ -28,6 +37,45 @@ final class ClosedLoop {
             loop.new Slot(connections.get(slot % connections.size()), slot).send();
         }
         return loop;
+    }
+
+    /** Begins one operation, and may block until it is complete. */
+    interface Call {
+        Future<?> begin(int thread) throws Exception;
+    }
+
+    /** Each thread keeps {@code window} calls outstanding, and waits for the oldest one. */
+    static ClosedLoop ofThreads(int threads, int window, Call call) {
+        ClosedLoop loop = new ClosedLoop(threads);
+        IntStream.range(0, threads).forEach(thread -> THREADS.execute(() -> loop.repeat(call, thread, window)));
+        return loop;
+    }
+
+    private void repeat(Call call, int thread, int window) {
+        record Sent(long at, Future<?> reply) {}
+        Deque<Sent> outstanding = new ArrayDeque<>();
+        try {
+            outstanding.add(new Sent(System.nanoTime(), call.begin(thread)));
+            while (!outstanding.isEmpty()) {
+                Sent oldest = outstanding.remove();
+                oldest.reply().get(LONGEST_DRAIN.toSeconds(), TimeUnit.SECONDS);
+                micros.recordValue((System.nanoTime() - oldest.at()) / 1_000);
+                while (!stopping && outstanding.size() < window) {
+                    outstanding.add(new Sent(System.nanoTime(), call.begin(thread)));
+                }
+            }
+            drained.countDown();
+        } catch (Exception e) {
+            giveUp(e);
+        }
+    }
+
+    /** Ends a slot or a thread, so that a system that refuses at once is not flooded. */
+    private void giveUp(Object reason) {
+        if (failed.getAndIncrement() == 0) {
+            System.err.println("a command has failed: " + reason);
+        }
+        drained.countDown();
     }
 
     /** The latencies of the commands that have succeeded since the last call, in microseconds. */
@@ -70,13 +118,9 @@ final class ClosedLoop {
             }
         }
 
-        /** Ends this slot, so that a system that refuses at once is not flooded. */
         @Override
         public void failed(Object reason) {
-            if (failed.getAndIncrement() == 0) {
-                System.err.println("a command has failed: " + reason);
-            }
-            drained.countDown();
+            giveUp(reason);
         }
     }
 }

@@ -4,20 +4,23 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * The main loop of a client process. It connects, prints {@code ready}, and then takes one turn for each line of its
- * input: {@code CONNECTIONS OUTSTANDING SETTLING-MILLIS MEASURED-MILLIS}. Of a turn it prints three lines: {@code
- * begun} and {@code measured COMMANDS NANOS P50 P99 P999 MAX} around the measured time, and {@code drained FAILED}.
- * Latencies are in microseconds.
+ * The main loop of a process that loads a system. It connects, prints {@code ready}, and then takes one turn for each
+ * line of its input: {@code OPERATION CONNECTIONS OUTSTANDING SETTLING-MILLIS MEASURED-MILLIS}. Of a turn it prints
+ * three lines: {@code begun} and {@code measured NANOS} around the measured time, and {@code drained FAILED
+ * LATENCIES}. The latencies are a histogram of microseconds in Base64. The line {@code leads} is answered with {@code
+ * leads true} or {@code leads false}.
  */
 public final class LoadProcess {
     /** The system property with the number of connections that the largest turn needs. */
@@ -33,28 +36,38 @@ public final class LoadProcess {
      * @param connect opens one more connection. It is tried again while it throws, because the nodes may be starting
      */
     public static void serve(Callable<Connection> connect) {
+        serve(Operation.COMMAND, () -> {
+            List<Connection> all = connections(connect);
+            return (operation, connections, outstanding) -> ClosedLoop.start(all.subList(0, connections), outstanding);
+        });
+    }
+
+    /** The process is ready when the operation {@code first} has succeeded on each connection. */
+    static void serve(Operation first, Callable<Workload> open) {
         PrintStream answers = System.out;
         // Libraries log to the standard output too.
         System.setOut(System.err);
         int status = 1;
         try {
-            List<Connection> connections = new ArrayList<>();
-            long began = System.nanoTime();
-            while (connections.size() < Integer.getInteger(CONNECTIONS, 1)) {
-                connections.add(patiently(connect, began));
-            }
+            Workload workload = open.call();
             // While other systems start too, the machine is so busy that a leader may change.
-            var unused = patiently(() -> oneCommandOnEach(connections), began);
+            var unused = patiently(() -> onceOnEach(workload, first), System.nanoTime());
             answers.println("ready");
             BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
             for (String line = orders.readLine(); line != null; line = orders.readLine()) {
-                int[] order = Arrays.stream(line.split(" ", -1))
-                        .mapToInt(Integer::parseInt)
-                        .toArray();
-                turn(ClosedLoop.start(connections.subList(0, order[0]), order[1]), order[2], order[3], answers);
+                if (line.equals("leads")) {
+                    answers.println("leads " + workload.leads());
+                } else {
+                    String[] words = line.split(" ", -1);
+                    int[] order = Arrays.stream(words)
+                            .skip(1)
+                            .mapToInt(Integer::parseInt)
+                            .toArray();
+                    turn(workload.start(Operation.valueOf(words[0]), order[0], order[1]), order[2], order[3], answers);
+                }
             }
             status = 0;
-        } catch (Exception e) {
+        } catch (Exception | LinkageError e) {
             e.printStackTrace(System.err);
         } finally {
             // The threads of the libraries would keep the process alive.
@@ -62,8 +75,19 @@ public final class LoadProcess {
         }
     }
 
-    private static Histogram oneCommandOnEach(List<Connection> connections) throws IOException, InterruptedException {
-        ClosedLoop loop = ClosedLoop.start(connections, connections.size());
+    /** As many as the largest turn needs. */
+    static <T> List<T> connections(Callable<T> connect) throws Exception {
+        List<T> connections = new ArrayList<>();
+        long began = System.nanoTime();
+        while (connections.size() < Integer.getInteger(CONNECTIONS, 1)) {
+            connections.add(patiently(connect, began));
+        }
+        return connections;
+    }
+
+    private static Histogram onceOnEach(Workload workload, Operation first) throws IOException, InterruptedException {
+        int connections = Integer.getInteger(CONNECTIONS, 1);
+        ClosedLoop loop = workload.start(first, connections, connections);
         if (loop.stop() > 0) {
             throw new IOException("the first commands have failed");
         }
@@ -92,9 +116,11 @@ public final class LoadProcess {
         TimeUnit.MILLISECONDS.sleep(measuredMillis);
         Histogram micros = loop.latencies();
         long nanos = System.nanoTime() - began;
-        answers.println("measured " + micros.getTotalCount() + " " + nanos + " " + micros.getValueAtPercentile(50) + " "
-                + micros.getValueAtPercentile(99) + " " + micros.getValueAtPercentile(99.9) + " "
-                + micros.getMaxValue());
-        answers.println("drained " + loop.stop());
+        answers.println("measured " + nanos);
+        int failed = loop.stop();
+        ByteBuffer encoded = ByteBuffer.allocate(micros.getNeededByteBufferCapacity());
+        int length = micros.encodeIntoByteBuffer(encoded);
+        String latencies = Base64.getEncoder().encodeToString(Arrays.copyOf(encoded.array(), length));
+        answers.println("drained " + failed + " " + latencies);
     }
 }

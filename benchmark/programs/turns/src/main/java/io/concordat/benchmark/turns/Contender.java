@@ -1,5 +1,6 @@
 package io.concordat.benchmark.turns;
 
+import io.concordat.benchmark.load.Operation;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -17,7 +18,8 @@ enum Contender {
     JGROUPS_TLS("jgroups-raft, TLS", Family.PEER),
     RATIS("Apache Ratis", Family.PEER),
     JRAFT("SOFAJRaft", Family.PEER),
-    ETCD("etcd", Family.PEER);
+    ETCD("etcd", Family.PEER),
+    ZOOKEEPER("ZooKeeper with Curator", Family.PEER);
 
     enum Family {
         CONCORDAT,
@@ -38,8 +40,13 @@ enum Contender {
         return switch (this) {
             case DEFAULT, SEGMENTS, INSECURE, UNSIGNED, OLD -> 30;
             case PBFT, OLD_PBFT -> 40;
-            case FLOOR, JGROUPS, JGROUPS_TLS, RATIS, JRAFT, ETCD -> 10;
+            case FLOOR, JGROUPS, JGROUPS_TLS, RATIS, JRAFT, ETCD, ZOOKEEPER -> 10;
         };
+    }
+
+    /** The program of a peer would read its own hash map, which measures nothing of its library. */
+    boolean isMeasuredAt(Point point) {
+        return point.operation() != Operation.LOCAL_READ || family == Family.CONCORDAT;
     }
 
     /** Its name in {@code --systems}. */

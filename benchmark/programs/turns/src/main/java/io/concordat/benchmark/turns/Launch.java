@@ -9,9 +9,12 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -41,23 +44,29 @@ final class Launch {
     private final Children children = new Children();
     private final Path directory;
     private final int port;
+    private final Suite suite;
     private final int connections;
     private final List<Process> nodes = new ArrayList<>();
 
-    Launch(Contender system, int port, int connections) {
+    Launch(Contender system, int port, Plan plan) {
         this.system = system;
         this.directory = Plan.path("data").resolve(system.option());
         this.port = port;
-        this.connections = connections;
+        this.suite = plan.suite();
+        this.connections = plan.connections();
     }
 
-    /** Returns when the client has had a reply on each connection. */
+    /** Returns when each connection, or each program that embeds a member, has had a reply. */
     RunningSystem start() throws IOException, InterruptedException {
         try {
             requireFreePorts();
             Files.createDirectories(directory);
+            if (suite == Suite.EMBEDDED) {
+                ledgers();
+                return RunningSystem.whenReady(system, children, nodes, List.of());
+            }
             Process client = nodesAndClient();
-            return RunningSystem.whenReady(system, children, nodes, client);
+            return RunningSystem.whenReady(system, children, nodes, List.of(client));
         } catch (IOException e) {
             children.kill();
             throw e;
@@ -80,7 +89,70 @@ final class Launch {
             case RATIS -> peer("ratis", "Ratis");
             case JRAFT -> peer("jraft", "Jraft");
             case ETCD -> etcd();
+            case ZOOKEEPER -> peer("zookeeper", "Zookeeper");
         };
+    }
+
+    private void ledgers() throws IOException, InterruptedException {
+        switch (system) {
+            case DEFAULT -> raftLedgers("library");
+            case OLD -> raftLedgers("old-library");
+            case PBFT -> pbftLedgers();
+            case JGROUPS -> {
+                for (int member = 0; member < 3; member++) {
+                    awaitReady(ledger(classPath("jgroups"), "jgroups.JgroupsLedger", member, place(member)), member);
+                }
+            }
+            case JRAFT -> {
+                for (int member = 0; member < 3; member++) {
+                    ledger(classPath("jraft"), "jraft.JraftLedger", member, place(member));
+                }
+            }
+            default -> throw new IOException(system.label + " has no embedded ledger");
+        }
+    }
+
+    /** The members form their cluster from a list of peers and a secret, as in the project's README. */
+    private void raftLedgers(String library) throws IOException {
+        byte[] random = new byte[32];
+        new SecureRandom().nextBytes(random);
+        Path secret = directory.resolve("secret");
+        Files.createFile(secret, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.writeString(secret, HexFormat.of().formatHex(random));
+        String peers = IntStream.range(0, 3)
+                .mapToObj(member -> "node-" + member + "=" + Loopback.at(port + 10 * member))
+                .collect(Collectors.joining(","));
+        for (int member = 0; member < 3; member++) {
+            String name = "node-" + member;
+            concordatLedger(
+                    library, member, List.of(directory.resolve(name).toString(), name, peers, secret.toString()));
+        }
+    }
+
+    /** Members that distrust each other cannot share a secret, so {@code concordat init} writes their directories. */
+    private void pbftLedgers() throws IOException, InterruptedException {
+        Path cluster = init("program", "--protocol=pbft", "--nodes=4", "--group=ledger");
+        for (int member = 1; member <= 4; member++) {
+            concordatLedger(
+                    "library", member, List.of(cluster.resolve("node-" + member).toString()));
+        }
+    }
+
+    /** All classes of Concordat and of its dependencies come from the class path in the property {@code library}. */
+    private void concordatLedger(String library, int member, List<String> arguments) throws IOException {
+        ledger(
+                Plan.text(library) + File.pathSeparator + classPath("ledger"),
+                "ledger.ConcordatLedger",
+                member,
+                arguments);
+    }
+
+    private Process ledger(String classPath, String main, int member, List<String> arguments) throws IOException {
+        // No tuning, only a limit: by default, each of the many JVMs may take a quarter of the machine's memory.
+        ProcessBuilder builder = command(java(List.of("-Xmx1g"), classPath, main), arguments);
+        Process program = children.start(builder.redirectError(log("node-" + member)));
+        nodes.add(program);
+        return program;
     }
 
     /** A client must never write to a server that someone else runs on one of these ports. */
@@ -96,12 +168,7 @@ final class Launch {
 
     /** Runs the program that the property {@code build} names. The client gets the class path of that program. */
     private Process concordat(String build, String... options) throws IOException, InterruptedException {
-        Path cluster = directory.resolve("cluster");
-        List<String> init = new ArrayList<>(List.of("init", cluster.toString(), "--base-port=" + port));
-        init.add("--host=" + Loopback.HOST);
-        init.add("--set=limits.connections-per-client=" + Math.max(256, connections));
-        init.addAll(List.of(options));
-        finish(program(build, init), "init");
+        Path cluster = init(build, options);
         for (int node = 1; Files.isDirectory(cluster.resolve("node-" + node)); node++) {
             node(program(build, List.of("node", cluster.resolve("node-" + node).toString())), node);
         }
@@ -111,8 +178,18 @@ final class Launch {
         }
         return client(
                 withConcordat(build),
-                "concordat.ConcordatLoad",
+                suite == Suite.LOCKS ? "concordat.ConcordatLocks" : "concordat.ConcordatLoad",
                 List.of(cluster.resolve("client.toml").toString()));
+    }
+
+    private Path init(String build, String... options) throws IOException, InterruptedException {
+        Path cluster = directory.resolve("cluster");
+        List<String> init = new ArrayList<>(List.of("init", cluster.toString(), "--base-port=" + port));
+        init.add("--host=" + Loopback.HOST);
+        init.add("--set=limits.connections-per-client=" + Math.max(256, connections));
+        init.addAll(List.of(options));
+        finish(program(build, init), "init");
+        return cluster;
     }
 
     private ProcessBuilder program(String build, List<String> arguments) {
@@ -172,11 +249,15 @@ final class Launch {
     }
 
     private Process member(String classPath, String main, int member, List<String> more) throws IOException {
-        Path home = Files.createDirectories(directory.resolve("node-" + member));
-        List<String> arguments =
-                new ArrayList<>(List.of(Integer.toString(member), Integer.toString(port), home.toString()));
+        List<String> arguments = new ArrayList<>(place(member));
         arguments.addAll(more);
         return node(command(java(nodeOptions(), classPath, main), arguments), member);
+    }
+
+    /** The first arguments of a peer's member: its number, the base port, and its new directory. */
+    private List<String> place(int member) throws IOException {
+        Path home = Files.createDirectories(directory.resolve("node-" + member));
+        return List.of(Integer.toString(member), Integer.toString(port), home.toString());
     }
 
     private List<String> nodeOptions() {
@@ -205,10 +286,12 @@ final class Launch {
             words.addAll(HESSIAN);
             words.addAll(BOLT);
         }
+        if (suite != Suite.EMBEDDED) {
+            words.add("-Dio.netty.jfr.enabled=false");
+        }
         words.addAll(List.of(
                 "-Djava.net.preferIPv4Stack=true",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-                "-Dio.netty.jfr.enabled=false",
                 // jetcd needs no name resolved, so it gets no socket for DNS.
                 "-Dvertx.disableDnsResolver=true",
                 // The JVM must not print among the answers of a client.
@@ -268,7 +351,8 @@ final class Launch {
     private void awaitReady(Process node, int number) throws IOException, InterruptedException {
         Path log = log("node-" + number).toPath();
         long began = System.nanoTime();
-        while (!READY.matcher(Files.readString(log, StandardCharsets.ISO_8859_1)).find()) {
+        while (!READY.matcher(Files.readString(log, StandardCharsets.ISO_8859_1))
+                .find()) {
             if (node.waitFor(100, TimeUnit.MILLISECONDS) || System.nanoTime() - began > LONGEST_START.toNanos()) {
                 throw new IOException("a node of " + system.label + " has not started; see " + log);
             }

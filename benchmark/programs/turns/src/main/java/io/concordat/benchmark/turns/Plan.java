@@ -1,5 +1,6 @@
 package io.concordat.benchmark.turns;
 
+import io.concordat.benchmark.load.Operation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,25 +14,61 @@ import java.util.Objects;
  * @param measured the time of one turn that counts
  * @param limit the time that is left for the whole run
  */
-record Plan(List<Contender> systems, List<Point> points, int warmUps, int passes, Duration measured, Duration limit) {
+record Plan(
+        Suite suite,
+        List<Contender> systems,
+        List<Point> points,
+        int warmUps,
+        int passes,
+        Duration measured,
+        Duration limit) {
     /** Before the measured time of a turn, so that queues are full and sleeping groups are awake. */
     static final Duration SETTLING = Duration.ofMillis(200);
 
     private static final Duration UNLIMITED = Duration.ofDays(365);
 
     static Plan ofProperties() {
-        List<Point> points = new ArrayList<>();
-        list("points").forEach(outstanding -> points.add(new Point(1, Integer.parseInt(outstanding))));
-        if (number("clients") > 0) {
-            points.add(new Point(number("clients"), number("clients")));
-        }
+        Suite suite = Suite.ofOption(text("suite"));
         return new Plan(
+                suite,
                 list("systems").stream().map(Contender::ofOption).toList(),
-                points,
+                pointsOf(suite),
                 number("warm-ups"),
                 number("passes"),
                 Duration.ofMillis(Math.round(1_000 * Double.parseDouble(text("seconds")))),
                 text("limit").isEmpty() ? UNLIMITED : Duration.ofSeconds(number("limit")));
+    }
+
+    private static List<Point> pointsOf(Suite suite) {
+        return switch (suite) {
+            case REMOTE -> remotePoints();
+            case EMBEDDED ->
+                List.of(
+                        new Point(Operation.WRITE, Point.THE_LEADER, 1),
+                        new Point(Operation.WRITE, Point.ALL_MEMBERS, 48),
+                        new Point(Operation.WRITE, Point.THE_LEADER, 1_024),
+                        new Point(Operation.READ, Point.THE_LEADER, 1),
+                        new Point(Operation.READ, Point.ALL_MEMBERS, 48),
+                        new Point(Operation.LOCAL_READ, Point.THE_LEADER, 1),
+                        new Point(Operation.LOCAL_READ, Point.ALL_MEMBERS, 48));
+            case LOCKS ->
+                List.of(
+                        new Point(Operation.LOCK, 1, 1),
+                        new Point(Operation.LOCK, 1, 64),
+                        new Point(Operation.LOCK, 64, 64),
+                        new Point(Operation.CONTENDED_LOCK, 8, 8));
+        };
+    }
+
+    private static List<Point> remotePoints() {
+        List<Point> points = new ArrayList<>();
+        for (String outstanding : list("points")) {
+            points.add(new Point(Operation.COMMAND, 1, Integer.parseInt(outstanding)));
+        }
+        if (number("clients") > 0) {
+            points.add(new Point(Operation.COMMAND, number("clients"), number("clients")));
+        }
+        return points;
     }
 
     int connections() {

@@ -32,14 +32,14 @@ final class Plot {
 
     String svg() {
         y = 26;
-        text(MARGIN, y, "font-size='16' font-weight='bold'", "Synced commands of 256 bytes, with all systems in turns");
+        text(MARGIN, y, "font-size='16' font-weight='bold'", results.suite().title + ", with all systems in turns");
         for (String part : results.machine().split("; ", -1)) {
             y += ROW;
             text(MARGIN, y, "font-size='11' fill='#555'", part);
         }
-        block("Commands per second, and the ratio to " + reference + ". Longer is better.", Turn::rate, true);
+        block("Operations per second, and the ratio to " + reference + ". Longer is better.", Turn::rate, true);
         block("99th percentile of the latency, in ms. Shorter is better.", turn -> turn.p99Micros() / 1_000, false);
-        block("CPU time of all nodes for one command, in µs. Shorter is better.", Turn::nodesMicros, false);
+        block("CPU time of all nodes for one operation, in µs. Shorter is better.", Turn::nodesMicros, false);
         heading("Resident memory of one node at the end, in MiB. Shorter is better.");
         column(0, results::residentMib, system -> "");
         y += systems.size() * ROW;
@@ -73,7 +73,7 @@ final class Plot {
 
     private String ratio(String system, Point point) {
         double ratio = Results.median(Arrays.stream(results.ratios(system, reference, point)));
-        return system.equals(reference) ? "" : String.format(Locale.ROOT, " (%.2f)", ratio);
+        return system.equals(reference) || Double.isNaN(ratio) ? "" : String.format(Locale.ROOT, " (%.2f)", ratio);
     }
 
     private void heading(String title) {

@@ -1,10 +1,32 @@
 package io.concordat.benchmark.turns;
 
+import io.concordat.benchmark.load.Operation;
 import java.util.Locale;
 
-/** One load: {@code outstanding} commands in all, spread over the connections. */
-record Point(int connections, int outstanding) {
+/**
+ * One load: {@code outstanding} operations in all, spread over the connections. An embedded ledger has no connections:
+ * its load comes from {@link #THE_LEADER} or from {@link #ALL_MEMBERS}.
+ */
+record Point(Operation operation, int connections, int outstanding) {
+    static final int THE_LEADER = 1;
+    static final int ALL_MEMBERS = 0;
+
     String label() {
-        return connections == 1 ? String.format(Locale.ROOT, "%,d outstanding", outstanding) : connections + " clients";
+        return switch (operation) {
+            case COMMAND -> connections == 1 ? number() + " outstanding" : connections + " clients";
+            case WRITE -> count(connections == ALL_MEMBERS ? "writing thread" : "write");
+            case READ -> count(connections == ALL_MEMBERS ? "reading thread" : "read");
+            case LOCAL_READ -> count(connections == ALL_MEMBERS ? "locally reading thread" : "local read");
+            case LOCK -> connections == 1 ? count("thread") + " of one client" : connections + " clients";
+            case CONTENDED_LOCK -> connections + " clients, one lock";
+        };
+    }
+
+    private String count(String noun) {
+        return number() + " " + noun + (outstanding == 1 ? "" : "s");
+    }
+
+    private String number() {
+        return String.format(Locale.ROOT, "%,d", outstanding);
     }
 }

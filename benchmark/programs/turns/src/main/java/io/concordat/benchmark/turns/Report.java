@@ -41,6 +41,7 @@ public final class Report {
     }
 
     private String table() {
+        line(results.suite().title + ".");
         line(results.machine() + ".");
         line("Medians of " + results.passes() + " passes, after " + results.warmUps() + " to warm up. A ratio compares"
                 + " the rate with that of " + reference + " in the same pass.");
@@ -51,7 +52,9 @@ public final class Report {
         line("| load | system | per second | ratio | its range | p99, ms | nodes' CPU, µs | client's CPU, µs |");
         line("|---|---|--:|--:|--:|--:|--:|--:|");
         for (Point point : results.points()) {
-            results.systems().forEach(system -> row(point, system));
+            results.systems().stream()
+                    .filter(system -> !results.of(system, point).isEmpty())
+                    .forEach(system -> row(point, system));
         }
         line("");
         line("| system | resident memory of a node at the end, MiB | failed commands |");
@@ -69,11 +72,11 @@ public final class Report {
                 point.label(),
                 system,
                 number(results.median(system, point, Turn::rate), 0),
-                number(Results.median(Arrays.stream(ratios)), 2),
+                ratios.length > 0 ? number(Results.median(Arrays.stream(ratios)), 2) : "",
                 compared ? number(ratios[0], 2) + " to " + number(ratios[ratios.length - 1], 2) : "",
                 number(results.median(system, point, Turn::p99Micros) / 1_000, 1),
                 number(results.median(system, point, Turn::nodesMicros), 1),
-                number(results.median(system, point, Turn::clientMicros), 1));
+                results.suite() == Suite.EMBEDDED ? "" : number(results.median(system, point, Turn::clientMicros), 1));
     }
 
     private void cells(String... cells) {

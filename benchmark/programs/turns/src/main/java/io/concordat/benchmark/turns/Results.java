@@ -29,6 +29,7 @@ final class Results {
     private final Map<String, Double> residentMib = new HashMap<>();
     private final Map<String, String> droppedOut = new LinkedHashMap<>();
     private String machine = "";
+    private Suite suite = Suite.REMOTE;
 
     private Results() {}
 
@@ -52,6 +53,7 @@ final class Results {
     private void add(JsonNode line) {
         if (line.has("machine")) {
             machine = line.get("machine").asText();
+            suite = Suite.ofOption(line.path("suite").asText(suite.name()));
             line.path("systems").forEach(system -> systems.add(system.asText()));
         } else if (line.has("residentKiB")) {
             residentMib.put(
@@ -69,6 +71,10 @@ final class Results {
                 warmUps.add(passes.get(0));
             }
         }
+    }
+
+    Suite suite() {
+        return suite;
     }
 
     String machine() {
@@ -138,7 +144,8 @@ final class Results {
                 .sum();
     }
 
-    private List<Turn> of(String system, Point point) {
+    /** The measured turns, in their order. */
+    List<Turn> of(String system, Point point) {
         return turns.stream()
                 .filter(turn -> turn.system().equals(system) && turn.point().equals(point))
                 .toList();

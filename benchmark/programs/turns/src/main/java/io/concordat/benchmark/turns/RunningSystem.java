@@ -3,39 +3,45 @@ package io.concordat.benchmark.turns;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.concordat.benchmark.load.Connection;
+import io.concordat.benchmark.load.Operation;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.Writer;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.HdrHistogram.Histogram;
 
-/** The nodes of one system, and the client process that loads them on request. */
+/** The nodes of one system, and its client process. Without a client, the nodes are programs that load themselves. */
 final class RunningSystem {
+    private static final Duration LONGEST_ELECTION = Duration.ofSeconds(30);
+
     final Contender system;
 
     private final Children children;
     private final List<Process> nodes;
-    private final Process client;
-    private final BufferedReader answers;
-    private final Writer orders;
+    private final List<Process> clients;
+    private final List<Loader> loaders;
 
-    private RunningSystem(Contender system, Children children, List<Process> nodes, Process client) {
+    private RunningSystem(Contender system, Children children, List<Process> nodes, List<Process> clients) {
         this.system = system;
         this.children = children;
         this.nodes = List.copyOf(nodes);
-        this.client = client;
-        this.answers = client.inputReader(StandardCharsets.US_ASCII);
-        this.orders = client.outputWriter(StandardCharsets.US_ASCII);
+        this.clients = clients;
+        this.loaders = (clients.isEmpty() ? nodes : clients)
+                .stream().map(process -> new Loader(system, process)).toList();
     }
 
-    static RunningSystem whenReady(Contender system, Children children, List<Process> nodes, Process client)
+    static RunningSystem whenReady(Contender system, Children children, List<Process> nodes, List<Process> clients)
             throws IOException {
-        RunningSystem running = new RunningSystem(system, children, nodes, client);
-        running.await("ready");
+        RunningSystem running = new RunningSystem(system, children, nodes, clients);
+        for (Loader loader : running.loaders) {
+            loader.await("ready");
+        }
         return running;
     }
 
@@ -49,63 +55,85 @@ final class RunningSystem {
      *
      * @param othersCpu the nanoseconds of CPU that the other systems have used so far
      */
-    ObjectNode turn(Point point, Duration measured, LongSupplier othersCpu) throws IOException {
+    ObjectNode turn(Point point, Duration measured, LongSupplier othersCpu) throws IOException, InterruptedException {
+        List<Loader> active =
+                clients.isEmpty() && point.connections() == Point.THE_LEADER ? List.of(leader()) : loaders;
         long others = -othersCpu.getAsLong();
         long began = System.nanoTime();
-        orders.write(point.connections() + " " + point.outstanding() + " " + Plan.SETTLING.toMillis() + " "
-                + measured.toMillis() + "\n");
-        orders.flush();
-        await("begun");
+        for (Loader loader : active) {
+            loader.order(point.operation() + " " + point.connections() + " " + point.outstanding() / active.size() + " "
+                    + Plan.SETTLING.toMillis() + " " + measured.toMillis());
+        }
+        for (Loader loader : active) {
+            loader.await("begun");
+        }
         long nodesCpu = -cpuNanos(nodes);
-        long clientCpu = -cpuNanos(List.of(client));
-        long[] result = await("measured");
+        long clientCpu = -cpuNanos(clients);
+        double seconds = 0;
+        for (Loader loader : active) {
+            seconds += Long.parseLong(loader.await("measured").get(0)) / 1e9 / active.size();
+        }
         nodesCpu += cpuNanos(nodes);
-        clientCpu += cpuNanos(List.of(client));
-        long failed = await("drained")[0];
+        clientCpu += cpuNanos(clients);
+        long failed = 0;
+        Histogram micros = new Histogram(3);
+        for (Loader loader : active) {
+            List<String> drained = loader.await("drained");
+            failed += Long.parseLong(drained.get(0));
+            micros.add(Histogram.decodeFromByteBuffer(
+                    ByteBuffer.wrap(Base64.getDecoder().decode(drained.get(1))), 0));
+        }
         others += othersCpu.getAsLong();
         long available = (System.nanoTime() - began) * Runtime.getRuntime().availableProcessors();
         // Two nodes of three would go on, with less work.
         if (!nodes.stream().allMatch(Process::isAlive)) {
             throw new IOException("a node of " + system.label + " has ended");
         }
-        double commands = Math.max(1, result[0]);
+        double commands = Math.max(1, micros.getTotalCount());
+        return line(point, micros, seconds)
+                .put("failed", failed)
+                .put("unknown", 0)
+                .put("clientCpuMicrosPerOp", clientCpu / 1e3 / commands)
+                .put("serverCpuMicrosPerOp", nodesCpu / 1e3 / commands)
+                .put("otherLoadPercent", 100.0 * others / available);
+    }
+
+    private ObjectNode line(Point point, Histogram micros, double seconds) {
         ObjectNode line = JsonNodeFactory.instance
                 .objectNode()
                 .put("system", system.label)
                 .put("nodes", nodes.size())
+                .put("operation", point.operation().name())
                 .put("sessions", point.connections())
                 .put("outstanding", point.outstanding())
-                .put("payloadBytes", Connection.PAYLOAD_BYTES)
-                .put("seconds", result[1] / 1e9)
-                .put("completed", result[0])
-                .put("failed", failed)
-                .put("unknown", 0)
-                .put("opsPerSecond", result[0] * 1e9 / result[1])
-                .put("clientCpuMicrosPerOp", clientCpu / 1e3 / commands)
-                .put("serverCpuMicrosPerOp", nodesCpu / 1e3 / commands)
-                .put("otherLoadPercent", 100.0 * others / available);
+                .put("payloadBytes", point.operation() == Operation.COMMAND ? Connection.PAYLOAD_BYTES : 0)
+                .put("seconds", seconds)
+                .put("completed", micros.getTotalCount())
+                .put("opsPerSecond", micros.getTotalCount() / seconds);
         line.putObject("latencyMicros")
-                .put("p50", result[2])
-                .put("p99", result[3])
-                .put("p999", result[4])
-                .put("max", result[5]);
+                .put("p50", micros.getValueAtPercentile(50))
+                .put("p99", micros.getValueAtPercentile(99))
+                .put("p999", micros.getValueAtPercentile(99.9))
+                .put("max", micros.getMaxValue());
         return line;
     }
 
-    /** Returns the numbers on the next line that begins with {@code word}. */
-    private long[] await(String word) throws IOException {
-        for (String line = answers.readLine(); line != null; line = answers.readLine()) {
-            String[] words = line.split(" ", -1);
-            if (words[0].equals(word)) {
-                return Arrays.stream(words).skip(1).mapToLong(Long::parseLong).toArray();
+    private Loader leader() throws IOException, InterruptedException {
+        long began = System.nanoTime();
+        while (System.nanoTime() - began < LONGEST_ELECTION.toNanos()) {
+            for (Loader member : loaders) {
+                if (member.leads()) {
+                    return member;
+                }
             }
+            TimeUnit.MILLISECONDS.sleep(100);
         }
-        throw new IOException("the client of " + system.label + " has ended; see " + system.option() + "/client.log");
+        throw new IOException(system.label + " has no leader");
     }
 
     /** Of the nodes and the client together. */
     long cpuNanos() {
-        return cpuNanos(nodes) + cpuNanos(List.of(client));
+        return cpuNanos(nodes) + cpuNanos(clients);
     }
 
     private static long cpuNanos(List<Process> processes) {

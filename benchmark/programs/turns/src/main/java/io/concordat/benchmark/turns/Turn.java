@@ -1,6 +1,7 @@
 package io.concordat.benchmark.turns;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.concordat.benchmark.load.Operation;
 
 /**
  * What one turn has measured. A figure that its line lacks is NaN.
@@ -22,6 +23,7 @@ record Turn(
         return new Turn(
                 json.required("system").asText(),
                 new Point(
+                        Operation.valueOf(json.path("operation").asText(Operation.COMMAND.name())),
                         json.required("sessions").asInt(),
                         json.required("outstanding").asInt()),
                 json.required("opsPerSecond").asDouble(),

@@ -68,7 +68,7 @@ public final class Turns {
     }
 
     private void run() throws IOException, InterruptedException {
-        ObjectNode first = line().put("machine", Plan.text("machine"));
+        ObjectNode first = line().put("machine", Plan.text("machine")).put("suite", Plan.text("suite"));
         plan.systems().forEach(system -> first.withArray("systems").add(system.label));
         write(first);
         start();
@@ -97,7 +97,7 @@ public final class Turns {
         Map<Contender, Future<RunningSystem>> launches = new LinkedHashMap<>();
         int port = Plan.number("base-port");
         for (Contender system : plan.systems()) {
-            launches.put(system, starting.submit(new Launch(system, port, plan.connections())::start));
+            launches.put(system, starting.submit(new Launch(system, port, plan)::start));
             port += system.ports();
         }
         for (Map.Entry<Contender, Future<RunningSystem>> launch : launches.entrySet()) {
@@ -110,11 +110,12 @@ public final class Turns {
         }
     }
 
-    private void pass(int number, boolean warmUp) throws IOException {
+    private void pass(int number, boolean warmUp) throws IOException, InterruptedException {
         System.err.println("benchmark: " + (warmUp ? "warm-up " : "pass ") + number);
         long began = System.nanoTime();
         for (Point point : plan.points()) {
             List<RunningSystem> shuffled = new ArrayList<>(systems);
+            shuffled.removeIf(running -> !running.system.isMeasuredAt(point));
             Collections.shuffle(shuffled, order);
             for (RunningSystem running : shuffled) {
                 turn(running, point, warmUp);
@@ -123,7 +124,7 @@ public final class Turns {
         lastPassNanos = System.nanoTime() - began;
     }
 
-    private void turn(RunningSystem running, Point point, boolean warmUp) throws IOException {
+    private void turn(RunningSystem running, Point point, boolean warmUp) throws IOException, InterruptedException {
         ObjectNode result;
         try {
             result = running.turn(point, plan.measured(), () -> cpuOfAllBut(running));

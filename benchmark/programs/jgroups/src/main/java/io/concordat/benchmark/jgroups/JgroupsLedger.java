@@ -1,0 +1,50 @@
+package io.concordat.benchmark.jgroups;
+
+import io.concordat.benchmark.load.EmbeddedLedger;
+import io.concordat.benchmark.load.LedgerLoad;
+import io.concordat.benchmark.load.PlainLedger;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Future;
+import org.jgroups.raft.RaftHandle;
+
+/** A program that embeds a member of jgroups-raft. Arguments: its number from 0, the base port, its directory. */
+public final class JgroupsLedger implements EmbeddedLedger {
+    private final RaftHandle raft;
+
+    private JgroupsLedger(RaftHandle raft) {
+        this.raft = raft;
+    }
+
+    public static void main(String[] arguments) {
+        int self = Integer.parseInt(arguments[0]);
+        int basePort = Integer.parseInt(arguments[1]);
+        LedgerLoad.serve(() -> {
+            RaftHandle raft = JgroupsMember.join(
+                    JgroupsMember.channel(self, basePort, arguments[2], null), new JgroupsBalances());
+            // The next member starts when this line is in the log.
+            System.err.println("ready");
+            return new JgroupsLedger(raft);
+        });
+    }
+
+    @Override
+    public Future<Long> add(String account, long amount) throws Exception {
+        byte[] request = PlainLedger.request(account, amount);
+        return raft.setAsync(request, 0, request.length, null).thenApply(JgroupsLedger::decode);
+    }
+
+    @Override
+    public Future<Long> balance(String account) throws Exception {
+        byte[] request = PlainLedger.request(account, 0);
+        return raft.getAsync(request, 0, request.length, null).thenApply(JgroupsLedger::decode);
+    }
+
+    @Override
+    public boolean leads() {
+        return raft.isLeader();
+    }
+
+    private static long decode(byte[] reply) {
+        return ByteBuffer.wrap(reply).getLong();
+    }
+}

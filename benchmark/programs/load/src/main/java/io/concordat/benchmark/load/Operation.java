@@ -1,0 +1,17 @@
+package io.concordat.benchmark.load;
+
+/** What a turn repeats. */
+public enum Operation {
+    /** A remote client sends a command. */
+    COMMAND,
+    /** A program adds to an account of its embedded ledger. */
+    WRITE,
+    /** A program reads an account, linearizably. */
+    READ,
+    /** A program reads an account at its own member, without a message. */
+    LOCAL_READ,
+    /** A thread acquires and releases a lock of its own. */
+    LOCK,
+    /** All threads acquire and release the same lock. */
+    CONTENDED_LOCK
+}

@@ -1,0 +1,11 @@
+package io.concordat.benchmark.load;
+
+/** The load that one process can put on its system. */
+interface Workload {
+    ClosedLoop start(Operation operation, int connections, int outstanding);
+
+    /** Whether this process embeds the member that leads. */
+    default boolean leads() {
+        return false;
+    }
+}

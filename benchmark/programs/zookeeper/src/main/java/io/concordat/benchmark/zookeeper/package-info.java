@@ -1,0 +1,5 @@
+/** Locks on ZooKeeper, with Curator. */
+@NullMarked
+package io.concordat.benchmark.zookeeper;
+
+import org.jspecify.annotations.NullMarked;
