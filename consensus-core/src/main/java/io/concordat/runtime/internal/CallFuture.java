@@ -3,10 +3,13 @@ package io.concordat.runtime.internal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,7 +96,8 @@ public class CallFuture<T> extends CompletableFuture<T> {
 
     /** Null if this thread just waits. It does so beside callbacks, which may block for longer than it wants to. */
     private @Nullable CompletableFuture<Runnable> offerHelp() {
-        if (isDone() || getNumberOfDependents() > 0) {
+        // A worker of a ForkJoinPool runs other tasks while it waits, and one of those may wait for this result.
+        if (isDone() || getNumberOfDependents() > 0 || ForkJoinTask.inForkJoinPool()) {
             return null;
         }
         awaited = true;
@@ -126,6 +130,25 @@ public class CallFuture<T> extends CompletableFuture<T> {
     @Override
     public boolean cancel(boolean interrupt) {
         return ended(super.cancel(interrupt));
+    }
+
+    @Override
+    public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
+        // The inherited method sets the result without calling complete.
+        CompletableFuture<?> unused = handle((result, failure) -> ended(true));
+        return super.completeAsync(supplier, executor);
+    }
+
+    @Override
+    public void obtrudeValue(T value) {
+        super.obtrudeValue(value);
+        ended(true);
+    }
+
+    @Override
+    public void obtrudeException(Throwable failure) {
+        super.obtrudeException(failure);
+        ended(true);
     }
 
     private boolean ended(boolean result) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -56,6 +57,42 @@ class CallFutureTest {
         assertThat(call).isCancelled();
     }
 
+    @Test
+    void aWorkerOfAForkJoinPoolGetsNoTask() throws Exception {
+        ForkJoinPool pool = new ForkJoinPool(1);
+        try {
+            CompletableFuture<Thread> worker = new CompletableFuture<>();
+            pool.execute(() -> {
+                worker.complete(Thread.currentThread());
+                decoded.join();
+            });
+            awaitParking(worker.get());
+
+            assertThat(handOver()).isFalse();
+        } finally {
+            call.complete("reply");
+            pool.shutdown();
+        }
+    }
+
+    @Test
+    void anAsynchronousCompletionEndsTheWait() throws Exception {
+        FutureTask<String> caller = waiting(decoded::join);
+
+        assertThat(decoded.completeAsync(() -> "fallback")).isSameAs(decoded);
+
+        assertThat(caller.get()).isEqualTo("fallback");
+    }
+
+    @Test
+    void anObtrudedValueEndsTheWait() throws Exception {
+        FutureTask<String> caller = waiting(decoded::join);
+
+        decoded.obtrudeValue("fallback");
+
+        assertThat(caller.get()).isEqualTo("fallback");
+    }
+
     private boolean handOver() {
         return CallFuture.handToWaiter(call, () -> call.complete("reply"));
     }
@@ -64,9 +101,13 @@ class CallFutureTest {
         FutureTask<String> task = new FutureTask<>(wait);
         Thread thread = new Thread(task, "caller");
         thread.start();
+        awaitParking(thread);
+        return task;
+    }
+
+    private static void awaitParking(Thread thread) {
         while (LockSupport.getBlocker(thread) == null && thread.isAlive()) {
             Thread.onSpinWait();
         }
-        return task;
     }
 }
