@@ -98,6 +98,18 @@ class StaleQueryTest {
     }
 
     @Test
+    void aCallerThatOverwritesItsReplyDoesNotChangeTheState() throws Exception {
+        try (Node node = single()) {
+            Group group = node.group("g").within(LONG);
+            Bytes reply = group.queryStale(VALUE, write(group, "first")).get().orThrow();
+
+            reply.backingArray()[reply.backingOffset()] = 0;
+
+            assertThat(read(group, 0)).isEqualTo("first");
+        }
+    }
+
+    @Test
     void aReadNeverSeesHalfACommand() throws Exception {
         try (Node node = single()) {
             Group group = node.group("g").within(LONG);

@@ -57,7 +57,9 @@ final class StaleAnswers implements LocalReads.State {
             return LocalReads.notReady("this node was removed from the cluster");
         }
         try {
-            return new Outcome.Reply(calls.keepingInterrupts(() -> machine.query(query)));
+            Bytes reply = calls.keepingInterrupts(() -> machine.query(query));
+            // A copy, as from a socket: the caller may change the array of a reply that is part of the state.
+            return new Outcome.Reply(Bytes.wrap(reply.toArray()));
         } catch (CancellationException e) {
             return STOPPED;
         } catch (IllegalStateException e) {
