@@ -7,12 +7,15 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.Frame;
 import io.concordat.transport.wire.ClientWire;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Queries and status requests change nothing, so they are repeated until they are answered. */
@@ -63,6 +66,38 @@ class QueryAndStatusTest {
         say(third, "", 0, "42");
         world.settle();
         assertThat(answer).isCompletedWithValue(ClientFixture.reply("42"));
+    }
+
+    @Test
+    void aBurstOfQueriesNeverOverfillsItsConnection() throws Exception {
+        List<CompletableFuture<Outcome>> answers = burst();
+        while (!nodes.arrived.isEmpty()) {
+            assertThat(nodes.arrived.stream()
+                            .mapToInt(each -> each.frame().length())
+                            .sum())
+                    .isLessThan(Limits.DEFAULTS.connectionOutboundBytes());
+            say(nodes.next(), "", 0, "42");
+            world.settle();
+        }
+        assertThat(answers).allSatisfy(answer -> assertThat(answer).isCompletedWithValue(ClientFixture.reply("42")));
+    }
+
+    @Test
+    void cancelledQueriesMakeRoomForOthers() {
+        List<CompletableFuture<Outcome>> answers = burst();
+        answers.subList(0, nodes.arrived.size()).forEach(answer -> answer.cancel(false));
+        nodes.arrived.clear();
+        world.settle();
+        assertThat(nodes.arrived).isNotEmpty();
+    }
+
+    private List<CompletableFuture<Outcome>> burst() {
+        Bytes query = Bytes.wrap(new byte[200_000]);
+        List<CompletableFuture<Outcome>> answers = Stream.generate(() -> world.client.query(query, ClientFixture.LONG))
+                .limit(100)
+                .toList();
+        world.settle();
+        return answers;
     }
 
     @Test

@@ -39,10 +39,9 @@ public final class IdempotentRequests {
     private final SortedMap<Long, Call> calls = new TreeMap<>();
     private long lastId;
     private int reserved;
-    /** May be too high until the next {@link #pump}. */
-    private int orderedInFlight;
+    /** By {@link Call#node}, so that a silent node holds up no other. May be too full until the next {@link #pump}. */
+    private final Map<Integer, ReadWindow> windows = new TreeMap<>();
 
-    private boolean orderedWait;
     private final WakeUp wakeUp;
 
     private static final class Call {
@@ -104,7 +103,7 @@ public final class IdempotentRequests {
             calls.put(id, call);
             Futures.whenDone(result, () -> {
                 if (result.isCancelled()) {
-                    context.loop.execute(() -> calls.remove(id));
+                    context.loop.execute(() -> remove(id));
                 }
             });
             send(call);
@@ -172,10 +171,12 @@ public final class IdempotentRequests {
     }
 
     public void pump() {
-        orderedWait = false;
-        orderedInFlight = (int) calls.values().stream()
-                .filter(call -> call.asked != null && isOrdered(call))
-                .count();
+        windows.clear();
+        for (Call call : calls.values()) {
+            if (call.asked != null && isRead(call)) {
+                window(call).sent(call.frame);
+            }
+        }
         for (Call call : List.copyOf(calls.values())) {
             if (call.asked == null && call.pausedUntil <= context.now()) {
                 send(call);
@@ -183,8 +184,19 @@ public final class IdempotentRequests {
         }
     }
 
-    private static boolean isOrdered(Call call) {
-        return call.frame.kind() == Frame.Kind.BUNDLE && !call.request.own;
+    private static boolean isRead(Call call) {
+        return (call.frame.kind() == Frame.Kind.BUNDLE || call.frame.kind() == Frame.Kind.QUERY) && !call.request.own;
+    }
+
+    private ReadWindow window(Call call) {
+        return windows.computeIfAbsent(call.node, node -> new ReadWindow(ORDERED_AT_ONCE, context.setup.limits()));
+    }
+
+    private void remove(long id) {
+        Call call = calls.remove(id);
+        if (call != null && call.asked != null && isRead(call) && window(call).ended(call.frame)) {
+            router.pumpLater();
+        }
     }
 
     private void send(Call call) {
@@ -192,13 +204,14 @@ public final class IdempotentRequests {
             wakeUp.by(call.pausedUntil);
             return;
         }
-        if (isOrdered(call) && orderedInFlight >= ORDERED_AT_ONCE) {
-            orderedWait = true;
+        if (isRead(call) && !window(call).admits()) {
             return;
         }
         GroupConnection to = call.node == 0 ? router.toGroup() : connections.to(call.node);
         if (to != null) {
-            orderedInFlight += isOrdered(call) ? 1 : 0;
+            if (isRead(call)) {
+                window(call).sent(call.frame);
+            }
             call.asked = to;
             call.giveUpAt = context.now()
                     + context.setup.timeouts().attempt() * CommandLimits.timeoutFactor(call.frame.length());
@@ -221,11 +234,7 @@ public final class IdempotentRequests {
             }
             router.finder.leads(from.node());
         }
-        calls.remove(id);
-        orderedInFlight -= call.asked != null && isOrdered(call) ? 1 : 0;
-        if (orderedWait && orderedInFlight <= ORDERED_AT_ONCE / 2) {
-            router.pumpLater();
-        }
+        remove(id);
         finish(call, () -> call.future.complete(answer));
     }
 
