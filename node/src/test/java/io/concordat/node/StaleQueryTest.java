@@ -57,7 +57,7 @@ class StaleQueryTest {
     }
 
     @Test
-    void aLearnerTakesThePositionOfARemoteClient(@TempDir Path directory) throws Exception {
+    void aLearnerTakesThePositionOfARemoteClientUntilItIsRemoved(@TempDir Path directory) throws Exception {
         try (PortCluster cluster = new PortCluster(directory, "raft", 1, Map.of("groups", "g", "jvm.heap", "256MiB"))) {
             cluster.program = node -> node.host("g", Register::new);
             cluster.startAll();
@@ -67,6 +67,12 @@ class StaleQueryTest {
                 assertThat(read(learner.group("g"), write(remote, "first"))).isEqualTo("first");
                 assertThatThrownBy(() -> remote.queryStale(VALUE, 0)).hasMessageContaining("no member of its own");
             }
+
+            Group own = learner.group("g").within(LONG);
+            CompletableFuture<Outcome> waiting = own.queryStale(VALUE, Long.MAX_VALUE);
+            cluster.admin.remove(learner.id());
+            assertRefused(waiting, "NOT_READY", "was removed");
+            assertRefused(own.queryStale(VALUE, 0), "NOT_READY", "was removed");
         }
     }
 

@@ -53,9 +53,6 @@ final class StaleAnswers implements LocalReads.State {
         if (standing.outvoted() || divergence.disputed() || conditions.holds(Condition.STATES_DIFFER)) {
             return LocalReads.notReady("the state of this member differs from that of other members");
         }
-        if (conditions.holds(Condition.REMOVED)) {
-            return LocalReads.notReady("this node was removed from the cluster");
-        }
         try {
             Bytes reply = calls.keepingInterrupts(() -> machine.query(query));
             // A copy, as from a socket: the caller may change the array of a reply that is part of the state.

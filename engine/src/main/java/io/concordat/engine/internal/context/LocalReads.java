@@ -70,6 +70,12 @@ public final class LocalReads {
 
     /** Answers from a state at {@code position} or later. {@code callbacks} completes a read that had to wait. */
     public CompletableFuture<Outcome> query(Bytes query, long position, long timeoutNanos, Executor callbacks) {
+        if (query.length() > limits.pendingBytes()) {
+            // It could never wait, so BUSY would invite retries that cannot succeed.
+            return CompletableFuture.completedFuture(new Outcome.Refused(
+                    ErrorCode.MALFORMED.name(),
+                    "a query of " + query.length() + " bytes is too long; limits.pending-bytes allows " + limits.pendingBytes()));
+        }
         long deadline = clock.monotonicNanos() + timeoutNanos;
         CompletableFuture<Outcome> atOnce = new CompletableFuture<>();
         if (stopped == null && takeTurn(timeoutNanos)) {
@@ -211,7 +217,7 @@ public final class LocalReads {
 
     /** Refuses all waiting and later reads. */
     public void stop(String reason) {
-        Outcome.Refused refusal = notReady("this member has stopped: " + reason);
+        Outcome.Refused refusal = notReady(reason);
         List<Read> left;
         synchronized (this) {
             stopped = refusal;

@@ -212,6 +212,7 @@ public final class GroupHost {
                             + " `concordat join`",
                     parts.name,
                     MemberNames.shown(known, self));
+            parts.localReads.stop("this node was removed from the cluster");
             parts.conditions.raise(Condition.REMOVED, "it is not a member in epoch " + newest.epoch());
             parts.conditions.clear(Condition.JOINING);
         }
@@ -359,7 +360,7 @@ public final class GroupHost {
         stopped = true;
         peers.stop();
         parts.snapshots.store.checkpoints().stop();
-        parts.localReads.stop(reason);
+        parts.localReads.stop("this member has stopped: " + reason);
         Replica replica = current.get();
         if (replica == null) {
             parts.loop.execute(then);

@@ -60,6 +60,14 @@ class LocalReadsTest {
     }
 
     @Test
+    void aQueryThatCanNeverFitIsMalformed() {
+        Bytes query = Bytes.wrap(new byte[Math.toIntExact(Limits.DEFAULTS.pendingBytes() + 1L)]);
+        assertThat(reads.query(query, 0, 1, Runnable::run))
+                .isCompletedWithValueMatching(outcome -> outcome instanceof Outcome.Refused refused
+                        && refused.code().equals("MALFORMED"));
+    }
+
+    @Test
     void waitingReadsAreLimitedAndACancelledOneMakesRoom() {
         CompletableFuture<Outcome> first = read(1);
         for (int i = 1; i < Limits.DEFAULTS.pendingReads(); i++) {
