@@ -74,7 +74,13 @@ public final class NativeProvider {
     private static boolean wanted() {
         String chosen = System.getProperty(PROPERTY);
         return (chosen == null ? staysLoaded(NativeProvider.class.getClassLoader()) : !chosen.equals("false"))
-                && NativeProvider.class.getResource("/" + CLASS.replace('.', '/') + ".class") != null;
+                && isPresent();
+    }
+
+    /** Asks the loader, because a class in a named module finds only the resources of that module. */
+    private static boolean isPresent() {
+        ClassLoader loader = NativeProvider.class.getClassLoader();
+        return loader != null && loader.getResource(CLASS.replace('.', '/') + ".class") != null;
     }
 
     /**

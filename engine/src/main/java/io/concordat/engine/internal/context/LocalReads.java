@@ -74,7 +74,8 @@ public final class LocalReads {
             // It could never wait, so BUSY would invite retries that cannot succeed.
             return CompletableFuture.completedFuture(new Outcome.Refused(
                     ErrorCode.MALFORMED.name(),
-                    "a query of " + query.length() + " bytes is too long; limits.pending-bytes allows " + limits.pendingBytes()));
+                    "a query of " + query.length() + " bytes is too long; limits.pending-bytes allows "
+                            + limits.pendingBytes()));
         }
         long deadline = clock.monotonicNanos() + timeoutNanos;
         CompletableFuture<Outcome> atOnce = new CompletableFuture<>();
