@@ -230,7 +230,7 @@ public final class JepsenCheckCommand extends ResultCommand {
         result.judged(judgement, nanos);
         Optional<Explanation> explanation = explain(
                 judgement,
-                recording,
+                read,
                 report == null
                         ? budget.atMost(Long.MAX_VALUE, STATES_TIME.toNanos())
                         : SearchBudget.of(limit.toNanos()),
@@ -262,9 +262,9 @@ public final class JepsenCheckCommand extends ResultCommand {
 
     /** An explanation that does not fit into the heap does not change the verdict. */
     private static Optional<Explanation> explain(
-            Judgement judgement, Recording recording, SearchBudget budget, CheckResult result) {
+            Judgement judgement, Interpretation read, SearchBudget budget, CheckResult result) {
         try {
-            Optional<Explanation> explanation = Explanation.of(judgement, recording, budget);
+            Optional<Explanation> explanation = read.explain(judgement, budget);
             explanation.ifPresent(result::explained);
             return explanation;
         } catch (OutOfMemoryError e) {

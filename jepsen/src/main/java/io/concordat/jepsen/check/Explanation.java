@@ -8,13 +8,16 @@ import io.concordat.jepsen.check.internal.Attempts;
 import io.concordat.jepsen.check.internal.ExplainingDecider;
 import io.concordat.jepsen.check.internal.Quotations;
 import io.concordat.jepsen.check.internal.StaleReads;
+import io.concordat.jepsen.check.internal.TransactionDecider;
+import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Recording;
 import io.concordat.jepsen.history.internal.SafeText;
-import io.concordat.jepsen.model.Model;
+import io.concordat.jepsen.model.internal.Transactions;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +43,8 @@ public final class Explanation {
     }
 
     /**
-     * Empty unless the history is invalid.
+     * Explains the object that decided the verdict; empty unless the history is invalid. For transactions on several
+     * objects, {@link Interpretation#explain} also shows the anomalies of the others.
      *
      * @param recording the file that was judged; null for a history without one
      * @param budget for the search of a {@link Window}. Without a window, the explanation names no states.
@@ -79,25 +83,62 @@ public final class Explanation {
         Explanation explanation = new Explanation(part.problem(), recording, () -> search.apply(part.problem()));
         explanation.findAnomalies(
                 verdict,
-                recording == null
-                        ? List.of()
-                        : failedCalls(
-                                recording,
-                                part.problem().model(),
-                                verdict.culprit().key()));
+                failedCalls(recording, part.problem())
+                        .getOrDefault(verdict.culprit().key(), List.of()));
+        explanation.anomalies.replaceAll(explanation.quotations::respelled);
         return Optional.of(explanation);
     }
 
-    private static List<Operation> failedCalls(Recording recording, Model<?> model, @Nullable Object key) {
-        List<Operation> failed = new ArrayList<>();
-        for (Operation written : recording.failed()) {
-            Operation o =
-                    key != null && key.equals(IndependentKeys.key(written)) ? IndependentKeys.split(written) : written;
+    /**
+     * The checker stops at the first invalid object, but the transactions of another may hold a graver anomaly. The
+     * budget limits only the search for an order of the writes.
+     */
+    void addOtherObjects(History history, Recording recording, SearchBudget budget) {
+        if (!(problem.model() instanceof Transactions)) {
+            return;
+        }
+        Map<@Nullable Object, List<Operation>> failed = failedCalls(recording, problem);
+        Map<String, Anomaly> examples = new LinkedHashMap<>();
+        anomalies.forEach(anomaly -> examples.put(anomaly.name(), anomaly));
+        for (Problem<?> other : Problem.split(problem.model(), history)) {
+            if (other.operations().isEmpty() || Objects.equals(keyOf(other), keyOf(problem))) {
+                continue;
+            }
             try {
-                model.examine(o);
-                if (Objects.equals(key, o.key())) {
-                    failed.add(o);
-                }
+                new TransactionDecider()
+                        .decide(
+                                other,
+                                budget,
+                                failed.getOrDefault(keyOf(other), List.of()),
+                                anomaly -> examples.computeIfAbsent(
+                                        anomaly.name(), name -> quotations.respelled(anomaly)));
+            } catch (MalformedHistoryException e) {
+                // An object that cannot be checked at this level must not cost the explanation of the others.
+            }
+        }
+        anomalies.clear();
+        anomalies.addAll(Anomaly.oneOfEachKind(List.copyOf(examples.values())));
+    }
+
+    private static @Nullable Object keyOf(Problem<?> object) {
+        return object.operations().get(0).key();
+    }
+
+    /** By key, in the form that the operations of the invalid object have. */
+    private static Map<@Nullable Object, List<Operation>> failedCalls(
+            @Nullable Recording recording, Problem<?> invalid) {
+        Map<@Nullable Object, List<Operation>> failed = new HashMap<>();
+        if (recording == null) {
+            return failed;
+        }
+        for (Operation written : recording.failed()) {
+            Object first = IndependentKeys.key(written);
+            boolean pair =
+                    keyOf(invalid) != null && first != null && (written.key() == null || first.equals(written.key()));
+            Operation o = pair ? IndependentKeys.split(written) : written;
+            try {
+                invalid.model().examine(o);
+                failed.computeIfAbsent(o.key(), key -> new ArrayList<>()).add(o);
             } catch (MalformedHistoryException e) {
                 // A failed call need not fit the model, since no verdict depends on it.
             }
@@ -228,7 +269,10 @@ public final class Explanation {
 
     /** A page that loads nothing. The title says what was checked, such as a file and a model. */
     public String page(String title) {
-        String names = anomalies.stream().map(Anomaly::name).collect(Collectors.joining(", "));
+        String names = anomalies.stream()
+                .map(Anomaly::name)
+                .filter(name -> !name.isEmpty())
+                .collect(Collectors.joining(", "));
         Html page = new Html().add("<h1>Not valid%s</h1>\n<p>%s</p>\n", names.isEmpty() ? "" : ": " + names, title);
         write(page);
         return page.page(title);
@@ -236,6 +280,11 @@ public final class Explanation {
 
     /** Appends the drawings to another page. */
     public void write(Html page) {
+        if (problem.model() instanceof Transactions model) {
+            page.add(
+                    "<p>The level that was checked is <b>%s</b>.</p>\n",
+                    model.level().word());
+        }
         Attempts tried = attempts();
         boolean sameViolation = tried != null
                 && tried.window().culprit().id() == anomalies.get(0).culprit().id();

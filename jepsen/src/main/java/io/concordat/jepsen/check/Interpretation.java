@@ -237,6 +237,13 @@ public final class Interpretation {
         return Checker.standard().judge(model, history, budget);
     }
 
+    /** Explains what {@link #judge} has found; empty unless the history is invalid. */
+    public Optional<Explanation> explain(Judgement judgement, SearchBudget budget) {
+        Optional<Explanation> explanation = Explanation.of(judgement, choices.recording, budget);
+        explanation.ifPresent(found -> found.addOtherObjects(history, choices.recording, budget));
+        return explanation;
+    }
+
     /**
      * What a reader of the verdict should know: that the history shows nothing, that it is out of order, or that
      * an assumption decides the verdict. It is checked again under each assumption that can matter, within the budget.

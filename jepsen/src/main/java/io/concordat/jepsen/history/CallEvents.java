@@ -50,14 +50,17 @@ final class CallEvents {
                 }
                 String f = events.shared(call.group(1));
                 open.put(process, f);
-                Object argument =
-                        value(Objects.requireNonNullElse(call.group(2), "").strip());
+                String argument = Objects.requireNonNullElse(call.group(2), "").strip();
                 events.accept(
-                        new HistoryEvent(HistoryEvent.Type.INVOKE, process, f, argument, null, -1), lines.number());
+                        new HistoryEvent(HistoryEvent.Type.INVOKE, process, f, value(argument), null, -1),
+                        argument,
+                        lines.number());
             } else {
                 String f = Objects.requireNonNullElse(open.remove(process), "return");
                 events.accept(
-                        new HistoryEvent(HistoryEvent.Type.OK, process, f, value(rest), null, -1), lines.number());
+                        new HistoryEvent(HistoryEvent.Type.OK, process, f, value(rest), null, -1),
+                        rest,
+                        lines.number());
             }
         }
     }

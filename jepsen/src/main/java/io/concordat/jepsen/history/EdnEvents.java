@@ -14,7 +14,8 @@ final class EdnEvents {
     private EdnEvents() {}
 
     static void read(Reader text, EventCollector events) throws IOException {
-        EdnReader in = new EdnReader(text);
+        QuotingReader source = new QuotingReader(text);
+        EdnReader in = new EdnReader(source);
         int first = in.peekPast();
         int end = first == '[' ? ']' : first == '(' ? ')' : -1;
         if (end != -1) {
@@ -24,7 +25,7 @@ final class EdnEvents {
             if (in.peekPast() == -1) {
                 throw in.expected((char) end + ", not the end of the file");
             }
-            event(in, events);
+            event(in, source, events);
         }
         in.next();
         if (in.peekPast() != -1) {
@@ -33,12 +34,13 @@ final class EdnEvents {
     }
 
     /** Errors and the values of the nemesis hold any printed object. Only what is checked must be well-formed. */
-    private static void event(EdnReader in, EventCollector events) throws IOException {
+    private static void event(EdnReader in, QuotingReader source, EventCollector events) throws IOException {
         long line = in.line();
         if (!in.enterMap()) {
             throw in.expected("an operation, which is a map");
         }
         Map<String, @Nullable Object> fields = new HashMap<>();
+        Map<String, String> texts = new HashMap<>();
         EdnException flaw = null;
         // Forms since the value of the last known field. They need not be pairs: ":error :timed out" has three.
         int others = 0;
@@ -48,7 +50,13 @@ final class EdnEvents {
             in.takeFlaw();
             boolean known = form instanceof Keyword key && EventCollector.FIELDS.contains(key.name());
             if (known && !valueFollows) {
-                fields.put(EventCollector.name(form), in.readLeniently());
+                String name = EventCollector.name(form);
+                in.peekPast();
+                source.begin(in.offset());
+                fields.put(name, in.readLeniently());
+                if (EventCollector.QUOTED.contains(name)) {
+                    texts.put(name, source.textUntil(in.offset()));
+                }
                 flaw = flaw == null ? in.takeFlaw() : flaw;
                 others = 0;
             } else {
@@ -67,7 +75,7 @@ final class EdnEvents {
             if (flaw != null && !type.equals("fail") && !type.equals("info")) {
                 throw flaw;
             }
-            events.accept(fields, line);
+            events.accept(fields, texts, line);
         }
     }
 }

@@ -34,6 +34,7 @@ public final class EdnReader {
     private int filled;
     private char last;
     private long line;
+    private long offset;
     private int depth;
     /** The estimated size of the outermost value that is being read. */
     private long bytes;
@@ -99,6 +100,7 @@ public final class EdnReader {
         int c = peek();
         if (c != END) {
             at++;
+            offset++;
             if (c == TextDecoder.MARK && flaw == null && !Character.isHighSurrogate(last)) {
                 flaw = new EdnException(TextDecoder.refusal(line));
             }
@@ -171,6 +173,11 @@ public final class EdnReader {
             }
         }
         return next() == '{';
+    }
+
+    /** How many characters have been consumed. */
+    long offset() {
+        return offset;
     }
 
     long line() {

@@ -18,6 +18,9 @@ final class EventCollector {
     /** The fields of an event that have a meaning. */
     static final Set<String> FIELDS = Set.of("process", "type", "f", "value", "key", "time", "index");
 
+    /** The fields whose text is kept for explanations. */
+    static final Set<String> QUOTED = Set.of("value", "key");
+
     /** An operation, its copies, and what the checker keeps for it. */
     private static final int OPERATION_BYTES = 340;
 
@@ -45,7 +48,7 @@ final class EventCollector {
                 || !(name(process).equals("nemesis") || name(fields.get("type")).equals("info"));
     }
 
-    void accept(Map<String, @Nullable Object> fields, long line) {
+    void accept(Map<String, @Nullable Object> fields, Map<String, String> texts, long line) {
         if (!fields.containsKey("process") && !fields.containsKey("f") && !fields.containsKey("type")) {
             throw new MalformedHistoryException("line " + line
                     + ": expected an event with :process, :type, :f and :value, not a map with other keys");
@@ -75,6 +78,7 @@ final class EventCollector {
                         fields.get("value"),
                         fields.get("key"),
                         fields.get("time") instanceof Long time ? time : -1),
+                texts,
                 line,
                 fields.get("index") instanceof Long index ? index : -1);
     }
@@ -84,11 +88,11 @@ final class EventCollector {
         return value instanceof List<?> steps && steps.stream().allMatch(step -> step instanceof List<?>);
     }
 
-    void accept(HistoryEvent event, long line) {
-        accept(event, line, -1);
+    void accept(HistoryEvent event, String valueText, long line) {
+        accept(event, Map.of("value", valueText), line, -1);
     }
 
-    private void accept(HistoryEvent event, long line, long index) {
+    private void accept(HistoryEvent event, Map<String, String> texts, long line, long index) {
         if (event.type() == HistoryEvent.Type.INVOKE) {
             calls++;
             bytes += OPERATION_BYTES + size(event.key()) + size(event.value());
@@ -103,6 +107,8 @@ final class EventCollector {
             builder.accept(event);
             if (builder.positions() > places.events()) {
                 places.add(line, index);
+                bytes += places.keys.add(texts.getOrDefault("key", ""));
+                bytes += places.values.add(texts.getOrDefault("value", ""));
             }
         } catch (MalformedHistoryException e) {
             throw new MalformedHistoryException(

@@ -2,8 +2,11 @@ package io.concordat.jepsen.history;
 
 import java.util.Arrays;
 
-/** The line and the {@code :index} of each event, by its position in the history. */
+/** The line, the {@code :index} and the text of each event, by its position in the history. */
 final class EventPlaces {
+    final EventTexts keys = new EventTexts();
+    final EventTexts values = new EventTexts();
+
     private long[] pairs = new long[64];
     private int size;
 

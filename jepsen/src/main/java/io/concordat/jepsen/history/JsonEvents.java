@@ -36,15 +36,18 @@ final class JsonEvents {
             .build();
 
     private final JsonParser in;
+    private final QuotingReader source;
     private long bytes;
 
-    private JsonEvents(JsonParser in) {
+    private JsonEvents(JsonParser in, QuotingReader source) {
         this.in = in;
+        this.source = source;
     }
 
     static void read(Reader text, EventCollector events) throws IOException {
-        try (JsonParser in = JSON.createParser(text)) {
-            JsonEvents reader = new JsonEvents(in);
+        QuotingReader source = new QuotingReader(text);
+        try (JsonParser in = JSON.createParser(source)) {
+            JsonEvents reader = new JsonEvents(in, source);
             try {
                 reader.readAll(events);
             } catch (JsonProcessingException e) {
@@ -77,17 +80,22 @@ final class JsonEvents {
         long line = in.currentLocation().getLineNr();
         bytes = 0;
         Map<String, @Nullable Object> fields = new HashMap<>();
+        Map<String, String> texts = new HashMap<>();
         while (in.nextToken() != JsonToken.END_OBJECT) {
             String name = EventCollector.name(in.currentName());
             in.nextToken();
-            if (EventCollector.FIELDS.contains(name)) {
+            if (EventCollector.QUOTED.contains(name)) {
+                source.begin(in.currentTokenLocation().getCharOffset());
+                fields.put(name, value());
+                texts.put(name, source.textUntil(in.currentLocation().getCharOffset()));
+            } else if (EventCollector.FIELDS.contains(name)) {
                 fields.put(name, value());
             } else {
                 in.skipChildren();
             }
         }
         if (events.isOfClient(fields)) {
-            events.accept(fields, line);
+            events.accept(fields, texts, line);
         }
     }
 

@@ -45,8 +45,8 @@ final class LogEvents {
                 HistoryEvent.Type type = EventCollector.type(event.group("type"), lines.number());
                 long process = lines.process(event.group("process"));
                 String f = events.shared(function(event.group("f"), lines));
-                Object value = value(type, line.substring(event.end()), lines);
-                events.accept(new HistoryEvent(type, process, f, value, null, -1), lines.number());
+                Column column = value(type, line.substring(event.end()), lines);
+                events.accept(new HistoryEvent(type, process, f, column.value, null, -1), column.text, lines.number());
             } else if (line.lastIndexOf("jepsen", event.start()) >= 0) {
                 // The analysis may repeat events, but without the logger's prefix.
                 throw lines.expected("one run in a log, but a second one begins here");
@@ -103,13 +103,16 @@ final class LogEvents {
         return EventCollector.name(TextDecoder.intact(column, lines.number()).replace("\"", ""));
     }
 
+    private record Column(@Nullable Object value, String text) {}
+
     /** After :fail and :info the column may hold the reason instead of the value. */
-    private static @Nullable Object value(HistoryEvent.Type type, String columns, Lines lines) throws IOException {
+    private static Column value(HistoryEvent.Type type, String columns, Lines lines) throws IOException {
         if (type == HistoryEvent.Type.FAIL || type == HistoryEvent.Type.INFO || columns.isBlank()) {
-            return null;
+            return new Column(null, "");
         }
         EdnReader in = new EdnReader(columns, lines.number());
         Object value = in.read();
+        String text = columns.substring(0, (int) in.offset()).strip();
         while (in.peek() == ' ') {
             in.next();
         }
@@ -117,6 +120,6 @@ final class LogEvents {
         if (!errorMayFollow && in.peekPast() != -1) {
             throw lines.expected("one value, not " + SafeText.excerpt(columns.strip()));
         }
-        return value;
+        return new Column(value, text);
     }
 }

@@ -47,4 +47,14 @@ public final class Recording {
     public long index(int position) {
         return places.index(position);
     }
+
+    /** The value of an event in the file's own text; empty when it has none. A very long one is cut. */
+    public String valueText(int position) {
+        return places.values.get(position);
+    }
+
+    /** As {@link #valueText}, for the {@code :key}. */
+    public String keyText(int position) {
+        return places.keys.get(position);
+    }
 }

@@ -12,6 +12,7 @@ import java.io.StringReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,9 +23,10 @@ class ExplanationTest {
     private static Optional<Explanation> explain(String file) throws IOException {
         Recording recording = HistoryFile.load(new StringReader(file));
         SearchBudget budget = SearchBudget.of(TimeUnit.MINUTES.toNanos(1));
-        Judgement judgement = Interpretation.builder(recording).build().judge(budget);
+        Interpretation read = Interpretation.builder(recording).build();
+        Judgement judgement = read.judge(budget);
         assertThat(judgement.validity()).isNotEqualTo(Validity.UNKNOWN);
-        return Explanation.of(judgement, recording, budget);
+        return read.explain(judgement, budget);
     }
 
     /** Calls such as "write 1" and "read nil > 1". A slash makes them concurrent, and "!" makes one fail. */
@@ -109,6 +111,93 @@ class ExplanationTest {
                         "dirty-update",
                         "G2-item rules out serializable",
                         "G-single-realtime rules out strict-serializable");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"4.90", "10000000.50", "0x1F", "1.50M", "2/4", "#uuid \"a;  b\""})
+    void valuesAreQuotedAsWritten(String value) throws IOException {
+        for (String event : List.of("{:process 0 :type :TYPE :f :read :value VALUE}\n", "0\t:TYPE\t:read\tVALUE\n")) {
+            Explanation explanation = explain(call(event, "nil", value)).orElseThrow();
+            assertThat(List.of(explanation.text(), explanation.fields().toString(), explanation.page("")))
+                    .allSatisfy(shown -> assertThat(shown.replace("&gt;", ">").replace("&quot;", "\""))
+                            .contains("A read " + value + ",", "read -> " + value));
+        }
+    }
+
+    private static String call(String event, String argument, String result) {
+        return event.replace("TYPE", "invoke").replace("VALUE", argument)
+                + event.replace("TYPE", "ok").replace("VALUE", result);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{:process 0 :type :TYPE :f :write :key 1.50 :value VALUE}",
+                "{\"process\":0,\"type\":\"TYPE\",\"f\":\"write\",\"key\":1.50,\"value\": VALUE}"
+            })
+    void everyEventOfALongFileKeepsItsText(String event) throws IOException {
+        List<String> forms = List.of("N.50", "-N", "[N, 1e3,true]", "\"\\tN\"", "false");
+        List<String> values = IntStream.range(0, 5_000)
+                .mapToObj(i -> forms.get(i % forms.size()).replace("N", String.valueOf(i)))
+                .toList();
+        StringBuilder file = new StringBuilder(call(event, "1", "[" + "1.10,".repeat(30_000) + "2]"));
+        values.forEach(value -> file.append(call(event, value, value)));
+        Recording recording = HistoryFile.load(new StringReader(file.toString()));
+        assertThat(recording.valueText(1)).startsWith("[1.10,1.10,").endsWith("…");
+        assertThat(recording.keyText(2)).isEqualTo("1.50");
+        assertThat(IntStream.rangeClosed(1, values.size())
+                        .mapToObj(i -> recording.valueText(2 * i))
+                        .toList())
+                .isEqualTo(values);
+    }
+
+    @Test
+    void aValueOfSeveralLinesIsQuotedInOne() throws IOException {
+        assertThat(explainCalls("read nil > #my.Cell{:a (1.0) ;note\n  :b 2}")
+                        .orElseThrow()
+                        .text())
+                .contains("read -> #my.Cell{:a (1.0) :b 2} (");
+    }
+
+    @Test
+    void aMildAnomalyDoesNotHideAGraveOneOfAnotherKey() throws IOException {
+        Explanation explanation = explainCalls("txn [1 [[:append 0 1]]]; txn [1 [[:r 0 []]]]; "
+                        + "txn [2 [[:append 0 1]]]!; txn [2 [[:r 0 [1]]]]; txn [3 [[:r 0 [9]]]]")
+                .orElseThrow();
+        assertThat(explanation.fields()).containsEntry("anomaly", "G1a");
+        assertThat(explanation.text())
+                .containsOnlyOnce("G1a")
+                .containsSubsequence("its writer B failed", "G-single-realtime");
+    }
+
+    @Test
+    void aLostUpdateIsAlsoACycleAsInElle() throws IOException {
+        assertThat(explainCalls("txn [[:r 0 []] [:append 0 1]] / txn [[:r 0 []] [:append 0 2]]")
+                        .orElseThrow()
+                        .text())
+                .containsSubsequence("lost-update", "G2-item");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            txn [[:append 0 1]] / txn [[:append 0 2]] / txn [[:r 5 []] [:r 0 [1]]] / txn [[:r 0 [2]]] | [:r 0 [1]]
+            txn [[:r 5 []] [:append 0 0x1] [:r 0 []]]   | [:append 0 0x1]
+            txn [7 [[:r 5 []] [:append 0 1] (:r 0 [])]] | (:r 0 [])
+            """)
+    void thePageNamesTheLevelAndMarksTheStepsThatDisagree(String calls, String step) throws IOException {
+        assertThat(explainCalls(calls).orElseThrow().page(""))
+                .contains("checked is <b>strict-serializable", "<mark>" + step + "</mark>")
+                .doesNotContain("<mark>[:r 5");
+    }
+
+    @Test
+    void thePageMayBreakAJsonListAfterEachComma() throws IOException {
+        String event = "{\"process\":0,\"type\":\"TYPE\",\"value\":[[\"append\",1,1],[\"r\",0,VALUE]]}";
+        assertThat(explain(call(event, "null", "[100,200]")).orElseThrow().page(""))
+                .contains("[100,<wbr>200]]</mark>");
     }
 
     @Test

@@ -6,8 +6,13 @@ import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.internal.SafeText;
 import io.concordat.jepsen.model.internal.IsolationLevel;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +25,15 @@ import org.jspecify.annotations.Nullable;
  * @param explanation sentences that call the operations A, B, C and so on
  * @param operations the one that is blamed comes first
  * @param cycle why each of the operations precedes the next, and the last one the first; may be empty
+ * @param key the key on which transactions without a cycle disagree; null otherwise
  */
 public record Anomaly(
         String name,
         @Nullable IsolationLevel breaks,
         String explanation,
         List<Operation> operations,
-        List<Dependency> cycle) {
+        List<Dependency> cycle,
+        @Nullable Object key) {
     /** Why one transaction must precede another. */
     public enum Relation {
         /** The second updates a key after the first did. */
@@ -52,7 +59,7 @@ public record Anomaly(
     public record Dependency(Relation relation, @Nullable Object key, boolean timed, Supplier<String> reason) {}
 
     public static Anomaly of(String explanation, Operation... operations) {
-        return new Anomaly("", null, explanation, List.of(operations), List.of());
+        return new Anomaly("", null, explanation, List.of(operations), List.of(), null);
     }
 
     /** What the explanation calls the operation at this position. */
@@ -63,6 +70,33 @@ public record Anomaly(
     /** A value for use in an explanation. */
     public static String text(@Nullable Object value) {
         return SafeText.excerpt(Edn.write(HistoryBuilder.ABSENT.equals(value) ? null : value));
+    }
+
+    /** The keys by which the transaction at this position takes part. */
+    List<@Nullable Object> keysOf(int position) {
+        return cycle.isEmpty()
+                ? Collections.singletonList(key)
+                : Arrays.asList(
+                        cycle.get(position).key(),
+                        cycle.get(Math.floorMod(position - 1, cycle.size())).key());
+    }
+
+    /** The first example of each kind, the gravest first. A kind that occurs without real time is not repeated. */
+    public static List<Anomaly> oneOfEachKind(List<Anomaly> anomalies) {
+        Map<String, Anomaly> examples = new LinkedHashMap<>();
+        anomalies.stream()
+                .sorted(Comparator.comparingInt(Anomaly::mildness)
+                        .thenComparingInt(anomaly -> AnomalyKind.rank(anomaly.kind())))
+                .forEachOrdered(anomaly -> examples.putIfAbsent(anomaly.kind(), anomaly));
+        return List.copyOf(examples.values());
+    }
+
+    private int mildness() {
+        return breaks == null ? 0 : -breaks.andStronger().size();
+    }
+
+    private String kind() {
+        return name.replace("-realtime", "");
     }
 
     public Operation culprit() {

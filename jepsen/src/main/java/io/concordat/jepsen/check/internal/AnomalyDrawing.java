@@ -6,7 +6,6 @@ import io.concordat.jepsen.check.internal.Anomaly.Dependency;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.internal.SafeText;
 import io.concordat.jepsen.model.internal.IsolationLevel;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -89,15 +88,7 @@ public final class AnomalyDrawing {
         for (int i = 0; i < count; i++) {
             Operation o = anomaly.operations().get(i);
             out.add("<div class=\"quote\"><b class=\"letter\">%s</b> <code>", Anomaly.letter(i));
-            marked(
-                    quotations.text(o),
-                    cycle.isEmpty()
-                            ? List.of()
-                            : quotations.stepsOn(
-                                    o,
-                                    Arrays.asList(
-                                            cycle.get(i).key(),
-                                            cycle.get((i + count - 1) % count).key())));
+            marked(quotations.text(o), quotations.stepsOn(o, anomaly.keysOf(i)));
             out.add("</code><div class=\"place\">%s</div></div>\n", quotations.place(o));
             if (!cycle.isEmpty()) {
                 out.add(
@@ -116,11 +107,21 @@ public final class AnomalyDrawing {
         for (String part : parts) {
             int at = text.indexOf(part, done);
             if (at >= 0) {
-                out.add("%s<mark>%s</mark>", text.substring(done, at), part);
+                breakable(text.substring(done, at));
+                out.add("<mark>");
+                breakable(part);
+                out.add("</mark>");
                 done = at + part.length();
             }
         }
-        out.add("%s", text.substring(done));
+        breakable(text.substring(done));
+    }
+
+    /** A browser takes a JSON list without blanks for one word, and would break it within a number. */
+    private void breakable(String text) {
+        for (String piece : text.split("(?<=,)(?! )", -1)) {
+            out.add("%s", piece).add(piece.endsWith(",") ? "<wbr>" : "");
+        }
     }
 
     private void orders(Attempts attempts) {

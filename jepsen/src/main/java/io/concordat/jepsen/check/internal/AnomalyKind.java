@@ -4,6 +4,7 @@ import io.concordat.jepsen.check.internal.Anomaly.Dependency;
 import io.concordat.jepsen.check.internal.Anomaly.Relation;
 import io.concordat.jepsen.model.internal.IsolationLevel;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The anomalies of transactions, the gravest first, each with the weakest level that forbids it. */
 enum AnomalyKind {
@@ -28,6 +29,12 @@ enum AnomalyKind {
     AnomalyKind(String word, IsolationLevel breaks) {
         this.word = word;
         this.breaks = breaks;
+    }
+
+    /** How many kinds are graver. Any other word comes last. */
+    static int rank(String word) {
+        return (int)
+                Stream.of(values()).takeWhile(kind -> !kind.word.equals(word)).count();
     }
 
     static AnomalyKind ofCycle(List<Dependency> cycle) {

@@ -167,6 +167,7 @@ final class CycleSearch {
                 timed ? IsolationLevel.STRICT_SERIALIZABLE : kind.breaks,
                 "Each transaction must precede the next, and the last must precede the first.",
                 cycle.stream().map(edge -> graph.transaction(edge.from())).toList(),
-                steps);
+                steps,
+                null);
     }
 }

@@ -108,8 +108,9 @@ abstract class Dependencies {
         return transaction.required() || observed.contains(transaction.id());
     }
 
-    final void report(AnomalyKind kind, String explanation, Operation... involved) {
-        anomalies.putIfAbsent(kind, new Anomaly(kind.word, kind.breaks, explanation, List.of(involved), List.of()));
+    final void report(AnomalyKind kind, Object key, String explanation, Operation... involved) {
+        anomalies.putIfAbsent(
+                kind, new Anomaly(kind.word, kind.breaks, explanation, List.of(involved), List.of(), key));
     }
 
     final @Nullable Operation failedWriter(Object key, @Nullable Object value) {
@@ -124,10 +125,16 @@ abstract class Dependencies {
             if (failed == null) {
                 report(
                         AnomalyKind.G1A,
+                        read.key(),
                         read.shows(value) + ", which no successful transaction wrote.",
                         read.transaction);
             } else {
-                report(AnomalyKind.G1A, read.shows(value) + ", but its writer B failed.", read.transaction, failed);
+                report(
+                        AnomalyKind.G1A,
+                        read.key(),
+                        read.shows(value) + ", but its writer B failed.",
+                        read.transaction,
+                        failed);
             }
         } else if (!update.transaction().required()) {
             observed.add(update.transaction().id());
@@ -136,7 +143,11 @@ abstract class Dependencies {
     }
 
     final void reportFuture(Read read, Object value) {
-        report(AnomalyKind.FUTURE_READ, read.shows(value) + " before it wrote that itself.", read.transaction);
+        report(
+                AnomalyKind.FUTURE_READ,
+                read.key(),
+                read.shows(value) + " before it wrote that itself.",
+                read.transaction);
     }
 
     /** A read follows the writer of the newest value that it shows. */
@@ -149,6 +160,7 @@ abstract class Dependencies {
         if (!update.isLast()) {
             report(
                     AnomalyKind.G1B,
+                    read.key(),
                     read.shows(value) + ", an intermediate state: B updated the key again before it committed.",
                     read.transaction,
                     update.transaction());
@@ -189,7 +201,8 @@ abstract class Dependencies {
                             "A and B both read " + text(step.value()) + " in key " + text(step.key())
                                     + " and then updated it, so neither saw the other's update.",
                             List.of(readers.updaters.get(1), readers.updaters.get(0)),
-                            List.of(missed(step.key()), missed(step.key()))));
+                            List.of(missed(step.key()), missed(step.key())),
+                            null));
         }
         return readers;
     }

@@ -55,6 +55,7 @@ final class ListDependencies extends Dependencies {
                 int at = Arrays.mismatch(list.toArray(), known.elements.toArray());
                 report(
                         AnomalyKind.INCOMPATIBLE_ORDER,
+                        read.key(),
                         read.shows(list.get(at)) + " as element number " + (at + 1) + ", but B read "
                                 + text(known.elements.get(at)) + " there.",
                         read.transaction(),
@@ -76,6 +77,7 @@ final class ListDependencies extends Dependencies {
         if (others < 0 || !read.own().equals(list.subList(others, list.size()))) {
             report(
                     AnomalyKind.INTERNAL,
+                    read.key(),
                     read.shows(read.step().value()) + ", which does not end with its own " + text(read.own()) + ".",
                     read.transaction());
         } else if (previous != null
@@ -85,6 +87,7 @@ final class ListDependencies extends Dependencies {
             if (!expected.equals(list)) {
                 report(
                         AnomalyKind.INTERNAL,
+                        read.key(),
                         read.shows(read.step().value()) + ", but its earlier steps imply " + text(expected) + ".",
                         read.transaction());
             }
@@ -98,7 +101,7 @@ final class ListDependencies extends Dependencies {
         for (Object element : read.step().elements()) {
             Update append = observe(read, element);
             if (!seen.add(element)) {
-                report(AnomalyKind.DUPLICATE_ELEMENTS, read.shows(element) + " twice.", read.transaction());
+                report(AnomalyKind.DUPLICATE_ELEMENTS, read.key(), read.shows(element) + " twice.", read.transaction());
             } else if (append == null) {
                 failed = failedWriter(read.key(), element);
             } else {
@@ -106,6 +109,7 @@ final class ListDependencies extends Dependencies {
                 if (append.index() > 0 && !seen.contains(append.siblings().get(append.index() - 1))) {
                     report(
                             AnomalyKind.TORN_APPEND,
+                            read.key(),
                             read.shows(element) + ", but the element that B appended before it does not precede it.",
                             read.transaction(),
                             append.transaction());
@@ -113,6 +117,7 @@ final class ListDependencies extends Dependencies {
                 if (failed != null) {
                     report(
                             AnomalyKind.DIRTY_UPDATE,
+                            read.key(),
                             read.shows(element) + ", which B appended after an element of C, although C failed.",
                             read.transaction(),
                             append.transaction(),

@@ -1,19 +1,20 @@
 package io.concordat.jepsen.check.internal;
 
+import io.concordat.jepsen.check.internal.Anomaly.Dependency;
 import io.concordat.jepsen.history.Edn;
-import io.concordat.jepsen.history.Edn.Keyword;
-import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Recording;
 import io.concordat.jepsen.history.internal.SafeText;
 import io.concordat.jepsen.model.internal.MicroOperation;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Quotes operations as their file has them: before pairs were split, drains expanded and nil given a meaning. */
@@ -51,18 +52,18 @@ public final class Quotations {
     /** Such as {@code read -> 1}. A result that repeats its call stands alone. */
     public String text(Operation operation) {
         Operation o = original(operation);
-        String name = o.f() + (o.key() == null ? "" : " of " + value(o.key()));
-        String call = name + (o.argument() == null ? "" : " " + value(o.argument()));
+        String name = o.f() + (o.key() == null ? "" : " of " + quote(Recording::keyText, o.called(), o.key()));
+        String call = name + (o.argument() == null ? "" : " " + quote(Recording::valueText, o.called(), o.argument()));
         String text;
         if (!o.completed()) {
             text = call + (hasFailed(o) ? " (failed)" : " (no answer)");
-        } else if (!steps(o).isEmpty()) {
-            text = name + " " + value(o.result());
+        } else if (!steps(o).isEmpty() || (!steps(operation).isEmpty() && o.result() != null)) {
+            text = name + " " + quote(Recording::valueText, o.returned(), o.result());
         } else {
             boolean silent = Objects.equals(o.argument(), o.result()) || o.result() == null;
             text = silent && (operation.argument() != null || operation.result() == null)
                     ? call
-                    : call + " -> " + value(o.result());
+                    : call + " -> " + quote(Recording::valueText, o.returned(), o.result());
         }
         return printable(text);
     }
@@ -81,31 +82,45 @@ public final class Quotations {
 
     /** The parts of a transaction's {@link #text} that touch one of the keys. */
     List<String> stepsOn(Operation o, List<@Nullable Object> keys) {
-        return steps(original(o)).stream()
-                .filter(step -> keys.contains(o.element(step, 1)))
-                .map(this::value)
+        List<?> steps = steps(o);
+        boolean inPair = steps(original(o)).isEmpty();
+        List<String> written = SourceText.steps(text(o), inPair ? 2 : 1);
+        return IntStream.range(0, Math.min(steps.size(), written.size()))
+                .filter(i -> keys.contains(o.element(steps.get(i), 1)))
+                .mapToObj(written::get)
                 .toList();
     }
 
-    private String value(@Nullable Object value) {
-        String format = recording == null ? "edn" : recording.format();
-        return format.equals("json")
-                ? json(value)
-                : Edn.write(format.equals("log") && HistoryBuilder.ABSENT.equals(value) ? null : value);
+    /** The same anomaly, whose sentences spell values as its operations do. */
+    public Anomaly respelled(Anomaly anomaly) {
+        List<String> quoted = anomaly.operations().stream().map(this::text).toList();
+        List<Dependency> cycle = new ArrayList<>();
+        for (Dependency step : anomaly.cycle()) {
+            List<String> ends = List.of(quoted.get(cycle.size()), quoted.get((cycle.size() + 1) % quoted.size()));
+            cycle.add(new Dependency(
+                    step.relation(),
+                    step.key(),
+                    step.timed(),
+                    () -> SourceText.respelled(step.reason().get(), ends)));
+        }
+        return new Anomaly(
+                anomaly.name(),
+                anomaly.breaks(),
+                SourceText.respelled(anomaly.explanation(), quoted),
+                anomaly.operations(),
+                cycle,
+                anomaly.key());
     }
 
-    private static String json(@Nullable Object value) {
-        if (value instanceof List<?> list) {
-            return list.stream().map(Quotations::json).collect(Collectors.joining(",", "[", "]"));
+    private String quote(BiFunction<Recording, Integer, String> field, int position, @Nullable Object parsed) {
+        if (recording == null) {
+            return Edn.write(parsed);
         }
-        if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .map(entry -> json(entry.getKey()) + ":" + json(entry.getValue()))
-                    .collect(Collectors.joining(",", "{", "}"));
+        String text = field.apply(recording, position);
+        if (text.isEmpty()) {
+            return recording.format().equals("json") ? "null" : "nil";
         }
-        return value == null || value instanceof Number
-                ? String.valueOf(value)
-                : Edn.write(value instanceof Keyword key ? key.name() : value);
+        return recording.format().equals("calls") ? text : SourceText.inOneLine(text);
     }
 
     /** Such as {@code lines 15 and 16, :index 14 and 15, :time 700 and 950, process 0}: the call and the return. */

@@ -48,6 +48,7 @@ final class RegisterDependencies extends Dependencies {
             if (!expected.equals(value)) {
                 report(
                         AnomalyKind.INTERNAL,
+                        read.key(),
                         read.shows(value) + " after it had " + (read.own().isEmpty() ? "read " : "written ")
                                 + text(expected) + ".",
                         read.transaction());

@@ -129,6 +129,7 @@ public final class TransactionDecider implements ExplainingDecider {
                         + " Either order leads to a cycle among these transactions"
                         + (involved.size() > shown.size() ? " and others that are not shown." : "."),
                 List.copyOf(shown),
-                List.of());
+                List.of(),
+                conflict.one().key());
     }
 }
