@@ -36,7 +36,10 @@ is_refused() {
   [ $? = 8 ]
 }
 all_whole() { jq -se 'length > 0 and all(.acknowledged == .readBack and .failed == 0 and .unknown == 0)' "$1"; }
-runs() { c member ls | jq -se --argjson node "$1" --arg release "$2" 'any(.node == $node and .release == $release)' > /dev/null; }
+# runs NODE RELEASE: 0.4 also stands for 0.4.0
+runs() {
+  c member ls | jq -se --argjson node "$1" --arg release "$2." 'any(.node == $node and (.release + "." | startswith($release)))' > /dev/null
+}
 all_in_newest_revision() { c status | jq -se --argjson newest "$NEWEST" 'all(.revision == $newest)' > /dev/null; }
 
 # restart NODE RELEASE PROGRAM
