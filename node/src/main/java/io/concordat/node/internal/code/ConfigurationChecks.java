@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigurationChecks {
     private ConfigurationChecks() {}
 
-    public static void ofStart(Configuration configuration) {
+    public static void ofRevision(Configuration configuration) {
         if (configuration.revision() < Revisions.OLDEST || configuration.revision() > Revisions.NEWEST) {
             throw new ConfigRefused(
                     ErrorCode.WRONG_VERSION,
@@ -29,6 +29,10 @@ public final class ConfigurationChecks {
                             + " to " + Revisions.NEWEST,
                     "a release of Concordat that has it");
         }
+    }
+
+    public static void ofStart(Configuration configuration) {
+        ofRevision(configuration);
         ConfigKeys.check(configuration.settings().values(), ConfigKey.Scope.CLUSTER, "the agreed settings");
         ConfigKeys.checkExpanded(configuration.settings().values(), "a stored configuration");
         for (String key : ConfigKeys.OUTSIDE_SETTINGS) {

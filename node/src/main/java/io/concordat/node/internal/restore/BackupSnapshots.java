@@ -5,6 +5,7 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
 import io.concordat.engine.internal.snapshot.ForeignSnapshot;
 import io.concordat.files.BackupFile;
+import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.remote.Backup;
 import java.io.IOException;
 import java.util.SortedMap;
@@ -14,6 +15,8 @@ import java.util.TreeMap;
 public record BackupSnapshots(BackupFile backup) {
     /** Reads all of them. */
     public Backup verify() throws IOException {
+        // The state of a later revision may pass every hash, and still mean something else.
+        ConfigurationChecks.ofRevision(backup.head().configuration());
         SortedMap<String, Long> indexes = new TreeMap<>();
         for (GroupDefinition group : backup.head().configuration().groups()) {
             try {
