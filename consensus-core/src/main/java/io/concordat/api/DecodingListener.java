@@ -10,8 +10,6 @@ import java.util.List;
 
 /** Decodes changes for a typed listener. */
 class DecodingListener<Q, R> implements Changes.Listener {
-    /** The group has accepted the command, perhaps under the more lenient rules of an old revision. */
-    private static final OldRevisionCall EXECUTED = new OldRevisionCall(OldRevisionCall.LAST_REVISION, what -> {});
 
     private final Codec.Pair<Q, R> codec;
     private final TypedChanges.Listener<Q, R> listener;
@@ -64,7 +62,7 @@ class DecodingListener<Q, R> implements Changes.Listener {
                 throw new MalformedException("the group does not host a typed state machine");
             }
             return new TypedChanges.Change<>(
-                    EXECUTED.run(() -> new CheckedCodec<>(codec.requests(), "requests").decode(change.command())),
+                    command(change),
                     new CheckedCodec<>(codec.replies(), "replies").decode(reply.slice(1, reply.length() - 1)));
         } catch (MalformedException | RuntimeException | AssertionError e) {
             throw new UnusableChanges(new IllegalStateException(
@@ -72,6 +70,18 @@ class DecodingListener<Q, R> implements Changes.Listener {
                             + ". If a newer version of the machine has made the change, update this program and listen"
                             + " again after the last index that it has processed",
                     e));
+        }
+    }
+
+    /** The group has accepted it, perhaps under the rules of an old revision. Each is more lenient than the next. */
+    @SuppressWarnings("NullAway") // Null only where the user's codec allows it.
+    private Q command(Changes.Change change) throws MalformedException {
+        OldRevisionCall.Work<Q, MalformedException> decoding =
+                () -> new CheckedCodec<>(codec.requests(), "requests").decode(change.command());
+        try {
+            return new OldRevisionCall(OldRevisionCall.LAST_REVISION, what -> {}).run(decoding);
+        } catch (MalformedException e) {
+            return new OldRevisionCall(OldRevisionCall.LAST_REVISION - 1, what -> {}).run(decoding);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.concordat.cli.released;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Batch;
@@ -114,6 +115,28 @@ class StoredExecutionTest {
                     .isEqualTo(steady.freeze().root())
                     .isNotEqualTo(step.root());
         }
+    }
+
+    /** Release 0.3 has executed such a command, and 0.4 with its Jackson has refused it. */
+    @ParameterizedTest
+    @CsvSource({"3, true", "4, false", "5, false"})
+    void aCommandWithLatinOneTextKeepsTheVerdictOfItsRevision(int revision, boolean executed) {
+        Settings rules = EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE);
+        GroupMachine machine = GroupMachine.empty(CONTEXT, LIMITS, rules, Orders::new);
+        Bytes key = Bytes.wrap(new byte[32]);
+        Bytes nonce = Bundle.nonce(0, 1);
+        Bundle.Identity client = new Bundle.Identity(CONTEXT.cluster(), 0, Bundle.sessionId(key, nonce), key);
+        Bytes valid = Orders.CODEC.requests().encode(new Orders.Place("ano nuevo", Orders.sample(1), 500));
+        Bytes latin = Bytes.wrap(new String(valid.toArray(), ISO_8859_1)
+                .replace("ano ", "a\u00f1o ")
+                .getBytes(ISO_8859_1));
+        List<Bundle> bundles = List.of(
+                Bundle.open(client, nonce, 1_000, header -> Bytes.EMPTY),
+                Bundle.commands(client, 1, List.of(latin), 0, 0, header -> Bytes.EMPTY));
+
+        machine.apply(LogChain.append(Hash.ZERO, 0, Batch.of(1, 0, 0, bundles), CONTEXT));
+
+        assertThat(machine.nextTimer()).as("when the order is due").isEqualTo(executed ? 500 : Long.MAX_VALUE);
     }
 
     private static GroupMachine open(MerkleState state) throws MalformedException {
