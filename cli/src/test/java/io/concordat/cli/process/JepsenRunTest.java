@@ -30,7 +30,8 @@ class JepsenRunTest {
                 new BufferedReader(new InputStreamReader(run.getInputStream(), StandardCharsets.UTF_8))) {
             for (String line = said.readLine(); line != null; line = said.readLine()) {
                 if (line.startsWith("  kill")) {
-                    run.destroy();
+                    // Process.destroy would also close the stream.
+                    run.toHandle().destroy();
                 } else if (line.startsWith("{")) {
                     verdict = JsonText.object(line);
                 }

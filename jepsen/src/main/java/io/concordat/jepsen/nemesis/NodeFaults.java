@@ -112,8 +112,13 @@ final class NodeFaults {
         NodeInjection cut = (context, nodes) -> {
             List<Path> disks =
                     nodes.stream().map(node -> dataDirectory(context, node)).toList();
+            // A process is found by its lock file, which cannot be read after the cut.
+            List<ProcessHandle> running = nodes.stream()
+                    .flatMap(node -> context.processes().process(node).stream())
+                    .toList();
             context.tools().disks().cut(disks);
-            kill(context, nodes);
+            running.forEach(ProcessHandle::destroyForcibly);
+            // This waits until the processes have ended and released their files.
             for (Path disk : disks) {
                 context.tools().disks().mountAgain(disk);
             }

@@ -61,7 +61,7 @@ class BrokenOnesTest {
         refuted(result);
         assertThat(result.plan().directory().resolve("report.html"))
                 .content()
-                .contains("Not valid", "No order of the operations explains", "stuck");
+                .contains("Not valid", "the state could only be", "(lines ", "id=\"timeline\"", "id=\"culprit\"");
     }
 
     static Stream<ClusterWorkload> clients() {
