@@ -61,7 +61,7 @@ class BrokenOnesTest {
         refuted(result);
         assertThat(result.plan().directory().resolve("report.html"))
                 .content()
-                .contains("Not valid", "the state could only be", "(lines ", "id=\"timeline\"", "id=\"culprit\"");
+                .contains("Not valid", "A is read of", "(lines ", "id=\"timeline\"", "id=\"culprit\"");
     }
 
     static Stream<ClusterWorkload> clients() {
