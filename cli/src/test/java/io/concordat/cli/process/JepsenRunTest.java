@@ -29,7 +29,8 @@ class JepsenRunTest {
         try (BufferedReader said =
                 new BufferedReader(new InputStreamReader(run.getInputStream(), StandardCharsets.UTF_8))) {
             for (String line = said.readLine(); line != null; line = said.readLine()) {
-                if (line.startsWith("  kill")) {
+                // A run is undecided if it ends before anything was answered during its only fault.
+                if (line.startsWith("  kill") && line.endsWith(" is over")) {
                     // Process.destroy would also close the stream.
                     run.toHandle().destroy();
                 } else if (line.startsWith("{")) {
@@ -38,7 +39,7 @@ class JepsenRunTest {
             }
         }
         assertThat(run.waitFor(1, TimeUnit.MINUTES)).isTrue();
-        assertThat(run.exitValue()).isZero();
+        assertThat(run.exitValue()).as("the exit code for %s", verdict).isZero();
         assertThat(verdict).containsEntry("valid", true).containsEntry("statesEqual", true);
         assertThat(home.resolve("run/report.html")).content().contains("Linearizable");
     }
