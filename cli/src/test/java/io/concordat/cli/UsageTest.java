@@ -165,7 +165,7 @@ class UsageTest {
         assertThat(out).contains("engine revisions: 2 to 5", "counter=[");
         assertThat(Ran.json("--version").exits(0).object())
                 .containsEntry("version", version)
-                .containsEntry("newestRevision", 4L);
+                .containsEntry("newestRevision", 5L);
     }
 
     @Test
