@@ -137,7 +137,7 @@ final class Agreement {
     private long propose(List<Bundle> bundles, long wallMillis) {
         long view = core.view.number();
         declare(view);
-        Batch batch = Batch.of(next, core.time.at(core.now()), wallMillis, bundles);
+        Batch batch = Batch.of(next, core.timeToPropose(core.now()), wallMillis, bundles);
         core.time.accepted(batch.proposedNanos(), core.now());
         Statement statement = core.sign(Phase.PRE_PREPARE, view, next, batch.digest(core.context));
         proposed.values().removeIf(index -> index <= execution.executed());

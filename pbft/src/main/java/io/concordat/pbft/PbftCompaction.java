@@ -104,6 +104,16 @@ final class PbftCompaction {
         return mark.index();
     }
 
+    /** Gives up a snapshot whose proof will not come, because a later one came first. Returns whether there was one. */
+    boolean dropUnprovable() {
+        SnapshotMark mark = waiting;
+        if (mark == null || mark.index() >= checkpoints.highestProved() || checkpoints.proofAt(mark.index()) != null) {
+            return false;
+        }
+        waiting = null;
+        return true;
+    }
+
     /** Replaces the whole log by the snapshot of another replica. Returns the number of that write. */
     long restart(SnapshotMark mark, CheckpointCertificate certificate, long appended) {
         LogTail position = mark.id().position();

@@ -216,4 +216,9 @@ final class PbftCore {
             since = now;
         }
     }
+
+    /** The primary is part of each quorum for its proposals, so it keeps its own bound like any other member. */
+    long timeToPropose(long nanos) {
+        return Math.min(time.at(nanos), time.limit(nanos));
+    }
 }

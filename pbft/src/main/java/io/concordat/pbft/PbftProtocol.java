@@ -212,8 +212,15 @@ public final class PbftProtocol implements Protocol {
                     compaction.settle(() -> Math.min(keptAfter, catchup.neededAfter()), execution.appendedBytes());
             if (marked > 0) {
                 snapshotRequests.ready(marked);
+            } else if (snapshotRequests.any() && compaction.dropUnprovable()) {
+                core.out.add(new Effect.TakeSnapshotAt(nextCheckpoint()));
             }
         }
+    }
+
+    private long nextCheckpoint() {
+        int every = core.config.checkpointEvery();
+        return (execution.handed() / every + 1) * every;
     }
 
     /** Answers what this replica cannot do, or can no longer do after a failed write. */
@@ -324,7 +331,7 @@ public final class PbftProtocol implements Protocol {
 
     @Override
     public long proposableTime(long now) {
-        return core.view.leads() ? core.time.at(now) : core.time.expected(now);
+        return core.view.leads() ? core.timeToPropose(now) : core.time.expected(now);
     }
 
     /** What events mean until a write fails. */
@@ -469,8 +476,7 @@ public final class PbftProtocol implements Protocol {
         /** The state is proved only at checkpoints. The next one comes soon, even without requests of clients. */
         @Override
         public void on(Event.AdminRequested event) {
-            int every = core.config.checkpointEvery();
-            long next = (execution.handed() / every + 1) * every;
+            long next = nextCheckpoint();
             if (!(event.request() instanceof AdminRequest.TakeSnapshot)) {
                 refuse(event);
             } else if (core.reserve.full()) {

@@ -74,6 +74,21 @@ class LostClusterTimeTest {
         assertThat(group.executed()).containsOnly(63L);
     }
 
+    /** Backups that were away or have restarted accept more, so the primary may be the only one to keep the bound. */
+    @Test
+    void aPrimaryRegainsNoMoreThanTheSurplusWhateverItsBackupsAccept() {
+        proposeWithDelay(650);
+        group.requests(1);
+        long proposed = time(primary());
+
+        for (int backup : List.of(3, 4)) {
+            group.deliver(new Flight(
+                    backup, 1, new PbftMessage.Beat(0, 63, 0, true, false, false, false, proposed + 60 * SECOND)));
+        }
+
+        assertThat(time(primary()) - proposed).isBetween(0L, SECOND / 2);
+    }
+
     private void proposeWithDelay(long millis) {
         group.lose(f -> f.message() instanceof PrePrepare);
         for (int batch = 0; batch < 60; batch++) {

@@ -363,6 +363,20 @@ class StateTransferTest {
     }
 
     @Test
+    void aRequestedSnapshotIsTakenAgainIfTheProofOfItsCheckpointIsMissed() {
+        TestGroup group = new TestGroup(4);
+        group.requests(10);
+        group.lose(f -> f.to() == 1
+                && ((f.message() instanceof PbftMessage.Checkpoint one && one.index() == 64)
+                        || f.message() instanceof PbftMessage.Stable));
+        group.member(1).step(new Event.AdminRequested(7, new AdminRequest.TakeSnapshot()));
+        group.pass(4_000);
+        assertThat(group.member(1).others)
+                .contains(new Effect.AdminDone(7, new AdminRequest.Outcome.SnapshotTaken(192)));
+        assertThat(group.member(1).executed()).isLessThan(256);
+    }
+
+    @Test
     void theRequestOfAMemberThatLeftAloneIsOrderedInTheNextView() {
         TestGroup group = new TestGroup(4, 3);
         TestMember three = group.member(3);
