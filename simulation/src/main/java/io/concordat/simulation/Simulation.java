@@ -12,6 +12,7 @@ import io.concordat.simulation.internal.cpu.CpuFault;
 import io.concordat.simulation.internal.faults.HandoverCrashes;
 import io.concordat.simulation.internal.plan.ChangeKind;
 import io.concordat.simulation.internal.plan.FaultSelection;
+import io.concordat.simulation.internal.plan.GreyFault;
 import io.concordat.simulation.internal.plan.HandoverStep;
 import io.concordat.simulation.internal.plan.SeededCpu;
 import io.concordat.simulation.internal.plan.SeededMix;
@@ -114,12 +115,13 @@ public final class Simulation {
      * administrator also changes the cluster in most seeds; with {@code changes} or {@code all,changes}, in every seed.
      * {@code cpu} selects {@code slow-cpu}, {@code shared-cpu} and {@code cold-start}. {@code all} has them in some
      * seeds. A list that names any of them, and no changes, runs every seed on busy machines, which must show progress
-     * under load.
+     * under load. {@code grey} selects {@code wrong-mtu}, {@code worn-disk}, {@code silent-host} and {@code thin-uplink}.
      */
     public Simulation faults(String names) {
         FaultSelection selection = FaultSelection.parse(names);
         return changed(p -> {
             p.faults = selection.faults();
+            p.greyFaults = selection.grey();
             p.changes = selection.changes();
             p.changesInEverySeed = selection.named();
             p.cpuFaults = selection.cpu().faults();
@@ -131,6 +133,7 @@ public final class Simulation {
     public List<String> faultNames() {
         return Stream.of(
                         plan.faults.stream().map(FaultKind::word),
+                        plan.greyFaults.stream().sorted().map(GreyFault::word),
                         plan.cpuFaults.stream().sorted().map(CpuFault::word),
                         plan.possibleChanges().stream().map(ChangeKind::word))
                 .flatMap(words -> words)

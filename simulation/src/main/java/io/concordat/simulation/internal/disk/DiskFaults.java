@@ -5,6 +5,9 @@ public final class DiskFaults {
     /** Every sync takes so many times as long. */
     public long slowness;
 
+    /** Every sync takes so much longer, as on a worn or throttled disk. */
+    public long delayNanos;
+
     /** The next sync fails. Its data may survive or not. */
     public boolean failNextSync;
 
@@ -21,6 +24,7 @@ public final class DiskFaults {
 
     public void heal() {
         slowness = 1;
+        delayNanos = 0;
         stalledUntil = 0;
         failNextSync = false;
         full = false;
@@ -34,7 +38,7 @@ public final class DiskFaults {
 
     /** Whether syncs return as soon as on a healthy disk. */
     public boolean prompt(long now) {
-        return slowness == 1 && stalledUntil <= now;
+        return slowness == 1 && delayNanos == 0 && stalledUntil <= now;
     }
 
     /** Whether no stall has delayed a sync since {@code time}. */
@@ -44,7 +48,7 @@ public final class DiskFaults {
 
     /** When a sync returns that would take {@code nanos} on a healthy disk. */
     long syncDone(long now, long nanos) {
-        long returns = Math.max(now + nanos * slowness, stalledUntil);
+        long returns = Math.max(now + nanos * slowness + delayNanos, stalledUntil);
         lastReturn = Math.max(lastReturn, returns);
         return returns;
     }

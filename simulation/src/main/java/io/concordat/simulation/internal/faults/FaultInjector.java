@@ -94,6 +94,9 @@ public final class FaultInjector {
         if (!cluster.plan.cpuFaults.isEmpty()) {
             new CpuFaults(context).begin();
         }
+        if (!cluster.plan.greyFaults.isEmpty()) {
+            new GreyFaults(context).begin();
+        }
         differing().ifPresent(DifferingMembers::begin);
         if (changes != null) {
             changes.begin();

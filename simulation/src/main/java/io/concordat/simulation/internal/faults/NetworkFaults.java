@@ -152,5 +152,9 @@ final class NetworkFaults {
 
     void healAll() {
         forLinks((a, b) -> true, (a, b) -> network.link(a, b).heal());
+        for (int node = 1; node <= slots; node++) {
+            network.limitUplink(node, 0);
+            network.endSilence(node);
+        }
     }
 }

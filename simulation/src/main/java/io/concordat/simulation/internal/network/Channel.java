@@ -14,7 +14,10 @@ import java.util.function.Consumer;
  * One direction of one lane of a connection. Frames arrive in order unless the link reorders them. Their bytes are
  * limited, and a receiver that does not read stops them. Frames in flight are lost when the connection ends.
  */
-final class Channel {
+final class Channel implements Uplink.Sender {
+    /** As in production: the kernel ends a connection whose bytes are not acknowledged for so long. */
+    static final long UNACKNOWLEDGED_NANOS = 10_000_000_000L;
+
     /** With a longer backlog, the buffers of a slow link are full and frames are dropped. */
     private static final long MAX_BACKLOG_NANOS = 3_000_000_000L;
 
@@ -27,15 +30,28 @@ final class Channel {
     private final int maxBytes;
     private final Executor socket;
     private final ArrayDeque<Frame> waiting = new ArrayDeque<>();
-    private final ArrayDeque<Frame> unsent = new ArrayDeque<>();
+    private final ArrayDeque<Unsent> unsent = new ArrayDeque<>();
+    private long bytesUnsent;
+    private int bytesOfFirstSent;
+    private long stuckNanos;
     private long earliest;
     private long busyUntil;
     private long bytesInFlight;
     private boolean paused;
     private boolean closed;
 
-    /** The receiving end: its incarnation, the kind of its events, and what it does with frames and after damage. */
-    record End(Incarnation incarnation, Activity activity, Consumer<Frame> receiver, Runnable damaged) {}
+    /**
+     * The receiving end: its incarnation, the kind of its events, and what it does with frames, after damage, and when
+     * the sender's kernel gives up.
+     */
+    record End(
+            Incarnation incarnation,
+            Activity activity,
+            Consumer<Frame> receiver,
+            Runnable damaged,
+            Runnable timedOut) {}
+
+    private record Unsent(Frame frame, boolean lossy) {}
 
     Channel(VirtualTime time, RandomSource random, SimulatedLink link, End end, int maxBytes) {
         this.time = time;
@@ -53,26 +69,69 @@ final class Channel {
 
     /** False when the frame was dropped because too many bytes are in flight. */
     boolean send(Frame frame, boolean lossy) {
-        if (!lossy && !closed && (link.faults().cut || !unsent.isEmpty())) {
-            if (unsent.isEmpty()) {
-                time.after(RETRANSMIT_NANOS, null, Activity.CONNECT, this::retransmit);
-            }
-            return unsent.add(frame);
+        boolean cut = link.faults().cut;
+        boolean waits = !unsent.isEmpty() || cut || link.swallows(frame.length()) || link.source.isThin();
+        if (closed || !waits || (cut && lossy)) {
+            return transmit(frame, lossy);
         }
-        return transmit(frame, lossy);
+        if (!cut && bytesInFlight + bytesUnsent + frame.length() > maxBytes) {
+            return false;
+        }
+        unsent.add(new Unsent(frame, lossy));
+        bytesUnsent += frame.length();
+        if (unsent.size() == 1) {
+            sendUnsent();
+        }
+        return true;
     }
 
-    /** As TCP does: a connection that outlasts a partition has no gap. */
-    private void retransmit() {
-        if (link.faults().cut && !closed) {
-            time.after(RETRANSMIT_NANOS, null, Activity.CONNECT, this::retransmit);
-            return;
-        }
-        while (!unsent.isEmpty()) {
-            if (!transmit(unsent.remove(), false)) {
+    /** As TCP does: a connection that outlasts a partition has no gap, and no frame overtakes one that is stuck. */
+    private void sendUnsent() {
+        while (!closed && !unsent.isEmpty()) {
+            Unsent first = unsent.element();
+            if (link.faults().cut && !first.lossy) {
+                time.after(RETRANSMIT_NANOS, null, Activity.CONNECT, this::sendUnsent);
+                return;
+            }
+            if (link.swallows(first.frame.length())) {
+                retransmitLater();
+                return;
+            }
+            stuckNanos = 0;
+            if (link.source.isThin() && bytesLeft() > 0) {
+                link.source.awaitTurn(this);
+                return;
+            }
+            unsent.remove();
+            bytesUnsent -= first.frame.length();
+            bytesOfFirstSent = 0;
+            if (!transmit(first.frame, first.lossy) && !first.lossy) {
                 end.damaged.run();
             }
         }
+    }
+
+    /** Each pause is twice as long as the one before, so a lane stays stuck for a while after the fault has ended. */
+    private void retransmitLater() {
+        if (stuckNanos >= UNACKNOWLEDGED_NANOS) {
+            end.timedOut.run();
+            return;
+        }
+        long pause = Math.min(stuckNanos + RETRANSMIT_NANOS, UNACKNOWLEDGED_NANOS - stuckNanos);
+        stuckNanos += pause;
+        link.arrives(time.now() + pause);
+        time.after(pause, null, Activity.CONNECT, this::sendUnsent);
+    }
+
+    @Override
+    public int bytesLeft() {
+        return closed ? 0 : unsent.element().frame.length() - bytesOfFirstSent;
+    }
+
+    @Override
+    public void left(int bytes) {
+        bytesOfFirstSent += bytes;
+        sendUnsent();
     }
 
     private boolean transmit(Frame frame, boolean lossy) {

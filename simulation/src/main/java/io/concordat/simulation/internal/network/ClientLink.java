@@ -33,6 +33,7 @@ final class ClientLink {
         this.node = node;
         this.outbox = node.incarnation.cpu().newOutbox();
         Runnable damaged = () -> close("damaged frame");
+        Runnable timedOut = () -> close("timed out");
         this.toNode = network.channel(
                 client.machine,
                 node.node,
@@ -40,11 +41,12 @@ final class ClientLink {
                         node.incarnation,
                         Activity.DELIVER,
                         frame -> node.clients().received(nodeSide, frame),
-                        damaged));
+                        damaged,
+                        timedOut));
         this.toClient = network.channel(
                 node.node,
                 client.machine,
-                new Channel.End(client.incarnation, Activity.CLIENT, client.listener::received, damaged));
+                new Channel.End(client.incarnation, Activity.CLIENT, client.listener::received, damaged, timedOut));
     }
 
     void open() {
@@ -65,6 +67,10 @@ final class ClientLink {
 
     boolean leadsTo(int number) {
         return node.node == number;
+    }
+
+    boolean leadsToEndedProcess() {
+        return !node.incarnation.alive();
     }
 
     boolean comesFrom(int machine) {
@@ -145,7 +151,11 @@ final class ClientLink {
 
         @Override
         public void close(String reason) {
-            outbox.execute(() -> ClientLink.this.close(reason));
+            outbox.execute(() -> {
+                if (!network.link(node.node, client.machine).isSilent()) {
+                    ClientLink.this.close(reason);
+                }
+            });
         }
 
         @Override

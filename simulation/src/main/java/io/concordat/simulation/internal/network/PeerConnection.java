@@ -51,11 +51,18 @@ final class PeerConnection {
                                         to.endpoint.peers().received(node, lane, frame, flow);
                                     }
                                 },
-                                () -> network.broken(PeerConnection.this, false, false)));
+                                () -> network.broken(PeerConnection.this, false, false),
+                                () -> timedOut(to)));
                 flow.channel = channel;
                 outgoing.put(lane, channel);
                 outboxes.put(lane, endpoint.incarnation.cpu().newOutbox());
             }
+        }
+
+        /** This side then closes its other lanes, which the peer cannot tell from the end of a process. */
+        private void timedOut(Side to) {
+            boolean noticed = !network.link(node, to.node).isDown();
+            network.broken(PeerConnection.this, noticed && to == first, noticed && to == second);
         }
 
         void disconnect(int peer, boolean reset) {
@@ -134,6 +141,10 @@ final class PeerConnection {
 
     boolean touches(int node) {
         return first.node == node || second.node == node;
+    }
+
+    boolean hasEndedProcess() {
+        return !first.endpoint.incarnation.alive() || !second.endpoint.incarnation.alive();
     }
 
     boolean established() {

@@ -4,6 +4,8 @@ import io.concordat.runtime.HostRuntime.RandomSource;
 
 /** One direction between two machines. */
 public final class SimulatedLink {
+    final Uplink source;
+    private final Uplink target;
     private Faults faults = new Faults();
     private long distanceNanos;
     private long bytesPerSecond;
@@ -25,6 +27,27 @@ public final class SimulatedLink {
         public boolean cut;
         /** Bandwidth; 0 for no limit. */
         public long bytesPerSecond;
+        /** A larger frame never arrives, as with a wrong MTU, and holds up its lane; 0 for no limit. */
+        public int largestFrame;
+    }
+
+    SimulatedLink(Uplink source, Uplink target) {
+        this.source = source;
+        this.target = target;
+    }
+
+    /** Whether no connection can be opened. */
+    boolean isDown() {
+        return faults.cut || isSilent();
+    }
+
+    boolean isSilent() {
+        return source.isSilent() || target.isSilent();
+    }
+
+    /** Whether the packets of a frame of {@code bytes} vanish, so that TCP sends them again and again. */
+    boolean swallows(int bytes) {
+        return isSilent() || (faults.largestFrame > 0 && bytes > faults.largestFrame);
     }
 
     public Faults faults() {

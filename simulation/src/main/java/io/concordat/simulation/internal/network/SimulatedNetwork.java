@@ -33,6 +33,7 @@ public final class SimulatedNetwork {
     private final int nodes;
     private final int endpoints;
     private final int outboundBytes;
+    private final Uplink[] uplinks;
     private final SimulatedLink[] links;
     private final @Nullable NodeEndpoint[] listening;
     private final List<PeerConnection> connections = new ArrayList<>();
@@ -50,7 +51,9 @@ public final class SimulatedNetwork {
         this.endpoints = nodes + clients + 1;
         this.outboundBytes = outboundBytes;
         this.links = new SimulatedLink[endpoints * endpoints];
-        Arrays.setAll(links, i -> new SimulatedLink());
+        this.uplinks = new Uplink[endpoints];
+        Arrays.setAll(uplinks, i -> new Uplink(time));
+        Arrays.setAll(links, i -> new SimulatedLink(uplinks[i / endpoints], uplinks[i % endpoints]));
         this.listening = new NodeEndpoint[nodes + 1];
     }
 
@@ -71,6 +74,47 @@ public final class SimulatedNetwork {
     public void distance(long delayNanos, long bytesPerSecond) {
         for (SimulatedLink link : links) {
             link.distance(delayNanos, bytesPerSecond);
+        }
+    }
+
+    /** All that {@code machine} sends, on any lane and to clients, shares this bandwidth; 0 for no limit. */
+    public void limitUplink(int machine, long bytesPerSecond) {
+        uplinks[machine].limit(bytesPerSecond);
+    }
+
+    /** A wrong MTU between {@code node} and all other nodes, in both directions; 0 for none. Clients are spared. */
+    public void loseFramesAbove(int node, int bytes) {
+        for (int other = 1; other <= nodes; other++) {
+            link(node, other).faults().largestFrame = bytes;
+            link(other, node).faults().largestFrame = bytes;
+        }
+    }
+
+    /**
+     * Nothing leaves or reaches {@code node}, not even a reset or a refusal, whatever becomes of its process. Members
+     * and clients keep their connections to it until their kernels give up, and new connections time out.
+     */
+    public void silence(int node) {
+        uplinks[node].silence(true);
+        List<PeerConnection> peers = List.copyOf(connections);
+        List<ClientLink> clients = List.copyOf(clientLinks);
+        // An idle connection ends when its keep-alive probes stay unanswered.
+        time.after(Channel.UNACKNOWLEDGED_NANOS, null, Activity.CONNECT, () -> {
+            if (uplinks[node].isSilent()) {
+                peers.stream().filter(each -> each.touches(node)).forEach(each -> broken(each, false, false));
+                closeClients(link -> link.leadsTo(node) && clients.contains(link), "timed out");
+            }
+        });
+    }
+
+    /** The kernel of {@code node} answers again, and resets the connections of a process that has ended meanwhile. */
+    public void endSilence(int node) {
+        if (uplinks[node].isSilent()) {
+            uplinks[node].silence(false);
+            List.copyOf(connections).stream()
+                    .filter(each -> each.touches(node) && each.hasEndedProcess())
+                    .forEach(each -> broken(each, true, true));
+            closeClients(link -> link.leadsTo(node) && link.leadsToEndedProcess(), "connection reset");
         }
     }
 
@@ -125,8 +169,13 @@ public final class SimulatedNetwork {
     /** The number of the connection that will deliver what {@code from} sends now; 0 if that may be lost. */
     public long reliableConnection(int from, int to) {
         PeerConnection connection = between(from, to);
-        SimulatedLink.Faults faults = link(from, to).faults();
-        boolean reliable = !faults.cut && faults.loss == 0 && faults.bytesPerSecond == 0;
+        SimulatedLink link = link(from, to);
+        SimulatedLink.Faults faults = link.faults();
+        boolean reliable = !faults.cut
+                && faults.loss == 0
+                && faults.bytesPerSecond == 0
+                && !link.swallows(Integer.MAX_VALUE)
+                && !link.source.isThin();
         return connection != null && reliable && connected(from, to) ? connection.number : 0;
     }
 
@@ -185,6 +234,9 @@ public final class SimulatedNetwork {
         }
         int node = endpoint.node;
         listening[node] = null;
+        if (uplinks[node].isSilent()) {
+            return;
+        }
         long delay = reset ? random.between(0, 2 * MILLI) : random.between(500, 5_000) * MILLI;
         for (PeerConnection connection : List.copyOf(connections)) {
             if (connection.touches(node)) {
@@ -229,7 +281,7 @@ public final class SimulatedNetwork {
             }
             return;
         }
-        if (link(a, b).faults().cut || link(b, a).faults().cut || !admission.connects(a, b)) {
+        if (link(a, b).isDown() || link(b, a).isDown() || !admission.connects(a, b)) {
             dialLater(a, b, random.between(50, 250) * MILLI);
             return;
         }
@@ -357,12 +409,16 @@ public final class SimulatedNetwork {
         @Override
         public void dial(int node, Listener listener) {
             incarnation.effect();
-            if (link(machine, node).faults().cut || link(node, machine).faults().cut) {
+            if (link(machine, node).isDown() || link(node, machine).isDown()) {
                 fail(CONNECT_TIMEOUT_NANOS, listener, "connect timed out");
                 return;
             }
             time.after(latency(machine, node), null, Activity.CONNECT, () -> {
                 NodeEndpoint endpoint = listener(node);
+                if (link(machine, node).isSilent()) {
+                    fail(CONNECT_TIMEOUT_NANOS, listener, "connect timed out");
+                    return;
+                }
                 if (endpoint == null) {
                     fail(latency(node, machine), listener, "connection refused");
                     return;

@@ -16,9 +16,11 @@ import java.util.stream.Stream;
  *
  * @param named whether the list names changes, so that every seed has some. {@code all} leaves some seeds in epoch 0
  */
-public record FaultSelection(Set<FaultKind> faults, Set<ChangeKind> changes, boolean named, CpuSelection cpu) {
+public record FaultSelection(
+        Set<FaultKind> faults, Set<ChangeKind> changes, boolean named, CpuSelection cpu, Set<GreyFault> grey) {
     private static final String CHANGES = "changes";
     private static final String CPU = "cpu";
+    private static final String GREY = "grey";
 
     /** @param named whether the list names them, so that every seed has them. {@code all} leaves most seeds without */
     public record CpuSelection(Set<CpuFault> faults, boolean named) {}
@@ -28,6 +30,7 @@ public record FaultSelection(Set<FaultKind> faults, Set<ChangeKind> changes, boo
         Set<FaultKind> faults = EnumSet.noneOf(FaultKind.class);
         Set<ChangeKind> named = EnumSet.noneOf(ChangeKind.class);
         Set<CpuFault> cpu = EnumSet.noneOf(CpuFault.class);
+        Set<GreyFault> grey = EnumSet.noneOf(GreyFault.class);
         List<String> words = text.equals("none")
                 ? List.of()
                 : Arrays.stream(text.split(",", -1)).map(String::strip).toList();
@@ -41,24 +44,31 @@ public record FaultSelection(Set<FaultKind> faults, Set<ChangeKind> changes, boo
             List<CpuFault> ofCpus = Arrays.stream(CpuFault.values())
                     .filter(kind -> word.equals(CPU) || word.equals(kind.word()))
                     .toList();
-            if (someFaults.isEmpty() && someChanges.isEmpty() && ofCpus.isEmpty()) {
+            List<GreyFault> ofHosts = Arrays.stream(GreyFault.values())
+                    .filter(kind -> word.equals(GREY) || word.equals(kind.word()))
+                    .toList();
+            if (someFaults.isEmpty() && someChanges.isEmpty() && ofCpus.isEmpty() && ofHosts.isEmpty()) {
                 throw new IllegalArgumentException("no fault is called '" + word + "'; there are " + names());
             }
             faults.addAll(someFaults);
             named.addAll(someChanges);
             cpu.addAll(ofCpus);
+            grey.addAll(ofHosts);
         }
         boolean implied = named.isEmpty() && cpu.isEmpty() && words.contains("all");
         return new FaultSelection(
                 inOrder(faults),
                 implied ? EnumSet.allOf(ChangeKind.class) : named,
                 !named.isEmpty(),
-                new CpuSelection(implied ? EnumSet.allOf(CpuFault.class) : cpu, !cpu.isEmpty()));
+                new CpuSelection(implied ? EnumSet.allOf(CpuFault.class) : cpu, !cpu.isEmpty()),
+                grey);
     }
 
     private static String names() {
         return Stream.of(
                         FaultKind.ALL.stream().map(FaultKind::word),
+                        Stream.of(GREY),
+                        Arrays.stream(GreyFault.values()).map(GreyFault::word),
                         Stream.of(CPU),
                         Arrays.stream(CpuFault.values()).map(CpuFault::word),
                         Stream.of(CHANGES),

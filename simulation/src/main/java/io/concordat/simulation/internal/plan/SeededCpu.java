@@ -50,6 +50,7 @@ public final class SeededCpu {
         plan.costs = new Costs(Load.SCALE, plan.commandNanos);
         plan.cores = plan.cores > 0 ? plan.cores : cores;
         plan.faults = mild ? Set.of() : plan.faults;
+        plan.greyFaults = mild ? Set.of() : plan.greyFaults;
         // Progress is promised for settings and states like those of production.
         plan.changes = Set.of();
         plan.varied = false;

@@ -30,6 +30,8 @@ public final class SimulationPlan implements Cloneable {
     public Set<ChangeKind> changes = Set.of();
     public boolean changesInEverySeed;
 
+    public Set<GreyFault> greyFaults = Set.of();
+
     public Set<CpuFault> cpuFaults = Set.of();
     public boolean cpuFaultsInEverySeed;
 

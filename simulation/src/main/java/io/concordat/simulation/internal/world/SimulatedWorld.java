@@ -195,6 +195,7 @@ public abstract class SimulatedWorld implements VirtualTime.Observer {
         return !byzantine.any()
                 && !changes.any()
                 && plan.costs == null
+                && plan.greyFaults.isEmpty()
                 && EnumSet.of(FaultKind.CLIENT_FLOOD, FaultKind.SLOW_READER).containsAll(plan.faults);
     }
 
