@@ -10,6 +10,7 @@ import io.concordat.protocol.Effect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -176,26 +177,35 @@ final class Checkpoints {
 
     /** Makes a proved checkpoint stable once this replica has executed up to it and has compared its state. */
     void settle() {
-        CheckpointCertificate next = ahead;
-        if (next == null || execution.executed() < next.index()) {
+        CheckpointCertificate newest = ahead;
+        if (newest == null || contradictsLog(newest) || ownRoots.isEmpty()) {
             return;
         }
-        Hash chain = execution.chainAt(next.index());
+        // Under a steady load, a replica that lags never reaches the newest proof. Its window must move all the same.
+        Map.Entry<Long, CheckpointCertificate> reached = proved.floorEntry(ownRoots.lastKey());
+        CheckpointCertificate next =
+                reached == null || ownRoots.containsKey(newest.index()) ? newest : reached.getValue();
+        // The own root is compared before anything is deleted. The state machine may not have reported it yet.
         Hash root = ownRoots.get(next.index());
-        if (chain != null && !chain.equals(next.chain())) {
-            core.out.add(new Effect.Fatal("the log up to " + next.index() + " differs from what a quorum has signed"));
-            return;
-        }
-        if (root == null) {
-            // The own root is compared before anything is deleted. The state machine has not reported it yet.
+        if (root == null || contradictsLog(next)) {
             return;
         }
         if (!root.equals(next.root())) {
             // The log is the proved one, so this replica can go on voting.
             disproved(next.index());
         }
-        ahead = null;
+        ahead = next.index() < newest.index() ? newest : null;
         adopt(next);
+    }
+
+    /** Stops this replica if it has executed another log than the proved one. */
+    private boolean contradictsLog(CheckpointCertificate proof) {
+        Hash chain = execution.chainAt(proof.index());
+        if (chain == null || chain.equals(proof.chain())) {
+            return false;
+        }
+        core.out.add(new Effect.Fatal("the log up to " + proof.index() + " differs from what a quorum has signed"));
+        return true;
     }
 
     /** Whether a quorum can still sign one state at {@code index}. No member signs twice. */

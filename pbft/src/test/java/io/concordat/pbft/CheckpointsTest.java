@@ -121,6 +121,19 @@ class CheckpointsTest {
                 .isEqualTo(group.member(3).protocol.status().commitIndex());
     }
 
+    /** Under a steady load, such a member never reaches the newest proof before the next one arrives. */
+    @Test
+    void theWindowOfAMemberThatLagsMovesWithTheProofsThatItHasReached() {
+        group.lose(f -> f.to() == 4 && !f.matches(Phase.CHECKPOINT));
+        group.requests(200);
+        group.lose(f -> f.to() == 4
+                && !(f.message() instanceof Beat)
+                && !(f.message() instanceof PbftMessage.Decided && f.message().index() <= 130));
+        group.pass(1_500);
+        assertThat(group.member(4).executed()).isEqualTo(130);
+        assertThat(stable(4)).isEqualTo(128);
+    }
+
     /** The stable checkpoint in the last beat of {@code node}. */
     private long stable(int node) {
         return group.sent.stream()
