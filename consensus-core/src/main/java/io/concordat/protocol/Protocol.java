@@ -66,17 +66,21 @@ public interface Protocol {
     default void keepLogAfter(long index) {}
 
     /**
-     * At a leader, the progress of each other voter that is in contact. The engine decides which of them lag, and
-     * pauses between proposals until they have caught up. It does the same for learners, which it serves itself.
+     * Never called.
+     *
+     * @deprecated a leader does not wait for members outside its quorum
      */
+    @Deprecated
     default List<MemberProgress> progressOfVoters() {
         return List.of();
     }
 
     /**
-     * The longest pause that a leader may make between a decision and its next proposal, for a member that lags. The
-     * other members must not suspect a leader that waits so long.
+     * Never called.
+     *
+     * @deprecated a leader does not pause for members that lag
      */
+    @Deprecated
     default long longestPauseNanos() {
         return 500_000_000;
     }

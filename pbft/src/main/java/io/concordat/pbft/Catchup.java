@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Catchup {
     private static final long SERVE = 2;
-    private static final int SLOTS_AT_ONCE = 16;
+    /** Per round trip. A distant replica gains on a busy group only if this exceeds what the group decides in one. */
+    private static final int SLOTS_AT_ONCE = 256;
+
     private static final int FETCHES_AT_ONCE = 4;
     private static final int EMPTY_WINDOWS = 4;
     private static final int MAX_BYTES = 1 << 20;

@@ -138,11 +138,6 @@ record PbftConfig(
         return requestNanos / 4;
     }
 
-    /** Of a primary that waits for a lagging member. T/4 less than {@link PrimaryMonitor} lets a primary be idle. */
-    long longestPauseNanos() {
-        return requestNanos * 3 / 8;
-    }
-
     /** How long a forward of so many bytes may still be under way. Its repeat must arrive well before T. */
     long transitNanos(long bytes) {
         return Math.min(requestNanos / 2, requestNanos / 16 + bytes * NANOS_PER_BYTE);

@@ -24,7 +24,6 @@ import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
-import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
@@ -304,16 +303,6 @@ public final class PbftProtocol implements Protocol {
     @Override
     public long longestTickNanos() {
         return core.config.beatNanos();
-    }
-
-    @Override
-    public List<MemberProgress> progressOfVoters() {
-        return contact.progress();
-    }
-
-    @Override
-    public long longestPauseNanos() {
-        return core.config.longestPauseNanos();
     }
 
     @Override

@@ -2,8 +2,6 @@ package io.concordat.pbft;
 
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Vote;
-import io.concordat.protocol.MemberProgress;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -40,13 +38,6 @@ final class PeerContact {
     boolean farBehind(int member, long executed) {
         Position at = positions.get(member);
         return at != null && (hears(member) ? at.lag() : executed - at.executed()) > core.config.window();
-    }
-
-    List<MemberProgress> progress() {
-        return positions.entrySet().stream()
-                .filter(each -> hears(each.getKey()))
-                .map(each -> new MemberProgress(each.getKey(), each.getValue().executed()))
-                .toList();
     }
 
     /** A correct primary proposes only a few slots beyond those that are decided. */

@@ -72,7 +72,8 @@ final class Retransmission {
     private void aboutCheckpoints(int to, Beat beat) {
         CheckpointCertificate stable = checkpoints.stable();
         if (stable != null && beat.stable() < stable.index()) {
-            if (beat.index() >= stable.index() && repeats(to, Subject.CHECKPOINTS, beat.stable())) {
+            // A replica that pulls slots has missed the CHECKPOINTs too, and cannot vote until its window has moved.
+            if (beat.asks() || (beat.index() >= stable.index() && repeats(to, Subject.CHECKPOINTS, beat.stable()))) {
                 core.out.send(to, new Stable(stable));
             }
             return;

@@ -107,13 +107,13 @@ class PrimaryMonitorTest {
     }
 
     @Test
-    void thePauseForALaggingMemberIsNoIdlenessAlthoughTheRoundHasWaitedForASlowSlot() {
+    void aPauseBetweenTwoSlotsIsNoIdlenessAlthoughTheRoundHasWaitedForASlowSlot() {
         long began = now;
         while (now - began < 600) {
             assertThat(tick(Awaited.ROUND)).isNull();
         }
         idle = true;
-        long proposalArrives = now + TestSignatures.CONFIG.longestPauseNanos() / MILLI + 300;
+        long proposalArrives = now + 1_050;
         while (now < proposalArrives) {
             assertThat(tick(Awaited.ROUND)).isNull();
         }

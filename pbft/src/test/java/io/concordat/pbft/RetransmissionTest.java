@@ -11,7 +11,6 @@ import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.pbft.TestGroup.Flight;
 import io.concordat.protocol.Event;
-import io.concordat.protocol.MemberProgress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -153,7 +152,6 @@ class RetransmissionTest {
         group.lose(flight -> flight.to() == 4);
         group.requests(130);
         group.pass(600);
-        assertThat(group.member(1).protocol.progressOfVoters()).contains(new MemberProgress(4, 1));
         group.sent.clear();
         group.requests(2);
         assertThat(group.sent).noneMatch(flight -> flight.to() == 4);

@@ -8,7 +8,6 @@ import io.concordat.raft.RaftMessage.Verdict;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +75,6 @@ final class FollowerProgress {
 
     // What was last seen of the follower. These facts are independent of the state and of each other.
     private long lastContact;
-    private boolean answered;
     private boolean connected = true;
     private boolean full;
     private boolean mayRecover;
@@ -122,7 +120,6 @@ final class FollowerProgress {
 
     void disconnected() {
         connected = false;
-        answered = false;
     }
 
     /** Whether the follower reported a full disk. */
@@ -142,7 +139,6 @@ final class FollowerProgress {
     }
 
     void answeredEntries(Verdict verdict) {
-        answered = true;
         mayRecover = verdict != Verdict.ACCEPTED;
     }
 
@@ -153,13 +149,6 @@ final class FollowerProgress {
     /** See {@link OwnClock}. */
     void postpone(long nanos, long now) {
         lastContact = Math.min(now, lastContact + nanos);
-    }
-
-    /** The last entry that the follower has; empty until it has answered for its log on this connection. */
-    OptionalLong held() {
-        return connected && (answered || state == State.SNAPSHOT_OFFERED)
-                ? OptionalLong.of(held)
-                : OptionalLong.empty();
     }
 
     /** The hash of the entry before {@link #next}, if that was the last one sent. */

@@ -9,7 +9,6 @@ import io.concordat.config.internal.FaultModel;
 import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
-import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.raft.LeaderReads.Question;
 import io.concordat.raft.RaftMessage.AppendReply;
@@ -18,7 +17,6 @@ import io.concordat.raft.RaftMessage.HeartbeatReply;
 import io.concordat.raft.RaftMessage.ReadIndex;
 import io.concordat.raft.RaftMessage.ReadIndexReply;
 import io.concordat.raft.RaftMessage.Verdict;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -231,17 +229,6 @@ final class Leader implements RoleState {
     /** A leader executes only what its own disk has. If all disks are slow, another leader would be no faster. */
     private boolean holdsUpGroup() {
         return overtakenAt != NEVER && core.now() - overtakenAt >= core.timeout.nanos();
-    }
-
-    /** A follower with a full disk cannot catch up, however slow the clients are. */
-    List<MemberProgress> progressOfVoters() {
-        List<MemberProgress> all = new ArrayList<>();
-        followers.forEach((node, progress) -> {
-            if ((inContact(progress, CONTACT) || progress.mayBeRecovering()) && !progress.isFull()) {
-                progress.held().ifPresent(index -> all.add(new MemberProgress(node, index)));
-            }
-        });
-        return all;
     }
 
     @Override

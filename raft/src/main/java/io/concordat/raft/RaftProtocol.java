@@ -4,7 +4,6 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
-import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
@@ -138,11 +137,6 @@ public final class RaftProtocol implements Protocol {
     @Override
     public void keepLogAfter(long index) {
         core.snapshots.keepLogAfter(index);
-    }
-
-    @Override
-    public List<MemberProgress> progressOfVoters() {
-        return roles.current() instanceof Leader leader ? leader.progressOfVoters() : List.of();
     }
 
     @Override

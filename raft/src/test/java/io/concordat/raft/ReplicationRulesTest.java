@@ -8,7 +8,6 @@ import io.concordat.config.Limits;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.HardState;
-import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.raft.RaftMessage.AppendEntries;
 import io.concordat.raft.RaftMessage.AppendReply;
@@ -239,20 +238,6 @@ class ReplicationRulesTest {
         AppendEntries sent = b.lastSent(AppendEntries.class);
         assertThat(sent.previous()).isEqualTo(Bench.at(held, 4));
         assertThat(sent.last()).isEqualTo(Bench.at(held, 6));
-    }
-
-    @Test
-    void aLeaderReportsTheProgressOfFollowersThatHaveAnsweredAndCanCatchUp() {
-        Bench b = Bench.leader(3);
-        assertThat(b.replica.protocol().progressOfVoters()).isEmpty();
-        b.acknowledge(2, 1);
-        b.acknowledge(3, 2);
-        assertThat(b.replica.protocol().progressOfVoters())
-                .containsExactly(new MemberProgress(2, 1), new MemberProgress(3, 2));
-
-        b.receive(2, new RaftMessage.HeartbeatReply(1, 0, true));
-        b.replica.step(new Event.PeerUnreachable(3, true));
-        assertThat(b.replica.protocol().progressOfVoters()).isEmpty();
     }
 
     private static Effect.ReadLog lastRead(Bench b) {

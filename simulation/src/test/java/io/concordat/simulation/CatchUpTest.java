@@ -8,52 +8,42 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
 import io.concordat.simulation.CrowdedCluster.Member;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
+import io.concordat.simulation.internal.network.SimulatedLink;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients slow down for a member that lags, and only until it has caught up. */
+/** A member that lags catches up by itself, and does not slow the others down. */
 @Tag("slow")
 class CatchUpTest {
-    private static final Bytes COMMAND = Bytes.wrap(new byte[4_000]);
+    private static final Bytes COMMAND = Bytes.wrap(new byte[400]);
     private static final long BYTES_PER_SECOND = 100_000;
 
     private long answers;
     private long pulled;
 
-    /** The writers fill the leader's link to each member, so a returning one gains only while they wait. */
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
-    void P82_aVoterCatchesUpAlthoughWritersFillTheLinks(String protocol) {
-        CrowdedCluster cluster = new CrowdedCluster(protocol, 1, Map.of());
-        cluster.millisUntilReady();
-        ClientSession session = cluster.await(cluster.client(0).openSession(Duration.ofHours(1), CrowdedCluster.LONG));
-        Member leader = cluster.member(cluster.member(1).host.status(0).leader());
-        Member away = cluster.member(leader.number == 3 ? 2 : 3);
-        cluster.world.network.distance(MILLI, BYTES_PER_SECOND);
-        keepWriting(session);
-        keepWriting(session);
-        away.crash();
-        long usual = answersIn(cluster, 5_000);
+    void aVoterBehindAThinLinkDoesNotSlowTheQuorumDown(String protocol) {
+        CrowdedCluster cluster = writtenTo(protocol, Map.of());
+        Member slow = follower(cluster);
+        long usual = answersIn(cluster, 1_000);
 
-        away.start();
-        cluster.pass(500);
-        long slowed = answersIn(cluster, 2_000);
-        long took = cluster.millisUntil("it catches up", () -> applied(leader, 0) - applied(away, 0) <= 2);
-        cluster.pass(1_000);
+        linksOf(cluster, slow, link -> link.bytesPerSecond = 2_000);
+        cluster.pass(4_000);
 
-        assertThat(slowed / 2.0).isBetween(1.0, usual / 5.0 * 0.6);
-        assertThat(took).isLessThan(10_000);
-        assertThat(answersIn(cluster, 2_000) / 2.0).isGreaterThan(usual / 5.0 * 0.8);
+        assertThat(answersIn(cluster, 1_000)).isGreaterThan(usual * 85 / 100);
+        assertThat(applied(leader(cluster), 0) - applied(slow, 0)).isGreaterThan(64);
     }
 
     @Test
-    void P83_aLearnerThatLagsMakesTheLeaderProposeLessOften() {
+    void aLearnerThatLagsDoesNotSlowTheVotersDown() {
         Map<String, String> noSnapshots = Map.of("snapshot.every-commands", "1000000");
         ScriptedChanges world = ScriptedChanges.withGroups(ScriptedChanges.plan("raft", 2, noSnapshots), 1);
         SimulatedCluster cluster = world.cluster;
@@ -65,7 +55,7 @@ class CatchUpTest {
         cluster.nodes.forEach(node -> cluster.network.link(node.number, learner).faults().bytesPerSecond = 1_000);
         world.pass(4_000);
 
-        assertThat(batchesIn(world, 2_000)).isBetween(1L, usual / 2);
+        assertThat(batchesIn(world, 2_000)).isGreaterThan(usual * 3 / 4);
     }
 
     /** Answers for other groups fill the links for many times the pause after which one group would ask again. */
@@ -90,6 +80,33 @@ class CatchUpTest {
 
         long lacked = 2L * groups * command.length();
         assertThat(pulled).isLessThan(lacked * 5 / 2);
+    }
+
+    private CrowdedCluster writtenTo(String protocol, Map<String, String> settings) {
+        CrowdedCluster cluster = new CrowdedCluster(protocol, 1, settings);
+        cluster.millisUntilReady();
+        ClientSession session = cluster.await(cluster.client(0).openSession(Duration.ofHours(1), CrowdedCluster.LONG));
+        cluster.world.network.distance(5 * MILLI, 0);
+        keepWriting(session);
+        keepWriting(session);
+        return cluster;
+    }
+
+    private static Member leader(CrowdedCluster cluster) {
+        return cluster.member(cluster.member(1).host.status(0).leader());
+    }
+
+    private static Member follower(CrowdedCluster cluster) {
+        return cluster.member(leader(cluster).number == 3 ? 2 : 3);
+    }
+
+    private static void linksOf(CrowdedCluster cluster, Member member, Consumer<SimulatedLink.Faults> change) {
+        for (int other = 1; other <= cluster.members.size(); other++) {
+            if (other != member.number) {
+                change.accept(cluster.world.network.link(other, member.number).faults());
+                change.accept(cluster.world.network.link(member.number, other).faults());
+            }
+        }
     }
 
     private static long batchesIn(ScriptedChanges world, long millis) {

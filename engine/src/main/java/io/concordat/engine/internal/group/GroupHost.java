@@ -27,7 +27,6 @@ import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
-import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Message;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
@@ -426,11 +425,6 @@ public final class GroupHost {
         @Override
         public long neededAfter() {
             return Math.min(server.neededAfter(), parts.snapshots.server.neededAfter());
-        }
-
-        @Override
-        public List<MemberProgress> progressOfLearners() {
-            return server.progressOfLearners();
         }
     }
 

@@ -229,9 +229,17 @@ public final class Ticker {
         return Math.max(TICK_NANOS, untilDeadline > 0 ? Math.min(wait, untilDeadline) : wait);
     }
 
-    /** Queues on the links and at the peers cannot be measured here, so the number of busy groups stands for them. */
+    /**
+     * What a lagging replica has asked for queues behind the answers for other groups. Those queues cannot be measured
+     * here, so the number of busy groups stands for them. A replica that lacks nothing keeps its pace: groups that wait
+     * for a hung leader are busy too, and must not delay each other's timeouts.
+     */
     private long behindOtherGroups(int busyGroups) {
-        boolean waits = parts.sleeps() && turn.rule(protocol.status()) == TurnRule.TO_IDLE;
+        if (!parts.sleeps()) {
+            return 0;
+        }
+        Protocol.Status status = protocol.status();
+        boolean waits = turn.rule(status) == TurnRule.TO_IDLE && protocol.catchUpIndex() > status.commitIndex();
         return waits ? Math.min(MOST_TICKS_JOINED, busyGroups / GROUPS_PER_TICK) * TICK_NANOS : 0;
     }
 

@@ -10,18 +10,14 @@ import io.concordat.engine.internal.intake.PendingBundles.Entry;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
-import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Protocol;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Turns admitted bundles into proposals and follows them until they are executed. Confined to the loop.
@@ -30,11 +26,12 @@ import org.slf4j.Logger;
  * that does not lead notifies its protocol that a client waits.
  *
  * <p>Batches grow with the load: while {@link #UNSYNCED} proposals are not yet synced, or {@link BatchPace} holds
- * the next one back, only a full batch follows. While a member lags, {@link CatchUpPace} holds back full ones too.
+ * the next one back, only a full batch follows.
  */
 public final class Batcher {
-    private static final Logger LOG = Logs.of(Batcher.class);
-    private static final long LAG_CHECK_NANOS = 100_000_000;
+    /** However long decisions wait in queues, commands are held back no longer than this. */
+    static final long LONGEST_WAIT_NANOS = 200_000_000;
+
     private static final int UNSYNCED = 2;
     /** Of full batches. More would only delay the bundles that arrive next. */
     private static final int MAX_UNSYNCED = 8;
@@ -53,10 +50,6 @@ public final class Batcher {
     private final DeadlineWatch deadlines = new DeadlineWatch();
     private final BatchPace pace = new BatchPace();
     private final QueueingDelay queueing = new QueueingDelay();
-    private final CatchUpPace catchUp;
-    private final Laggards laggards = new Laggards();
-    private long lagCheckedAt;
-    private long slowdowns;
     private Loop.@Nullable Timer wakeUp;
     private long wakesAt;
     private long lastProposal;
@@ -75,8 +68,6 @@ public final class Batcher {
         this.progress = progress;
         this.replica = replica;
         this.batchBytes = context.limits().batchBytes();
-        this.catchUp = new CatchUpPace(protocol.longestPauseNanos());
-        this.lagCheckedAt = context.clock().monotonicNanos();
     }
 
     private boolean leads() {
@@ -130,10 +121,6 @@ public final class Batcher {
         // Neither a bundle nor the end of a wait steps the protocol, so that time may be a whole tick old.
         long now = context.clock().monotonicNanos();
         queueing.decided(now, progress.handed().index());
-        if (!catchUp.allows(now, progress.handed().index())) {
-            wakeAfter(now, queue.size() == 0 && !due ? 0 : catchUp.pauseLeft(now));
-            return;
-        }
         while (leads() && intake.taken() && protocol.proposable()) {
             boolean full = queue.bytes() >= batchBytes;
             boolean room = full
@@ -146,7 +133,7 @@ public final class Batcher {
                 return;
             }
             long id = ++lastProposal;
-            long queued = Math.min(queueing.nanos(), protocol.longestPauseNanos() / 3);
+            long queued = Math.min(queueing.nanos(), LONGEST_WAIT_NANOS);
             pace.proposed(now, batch.size(), hasSeveralSessions(batch), queued);
             wakeAfter(now, 0);
             if (!batch.isEmpty()) {
@@ -238,7 +225,6 @@ public final class Batcher {
         proposed.remove(accepted.proposalId());
         pace.accepted(accepted.index());
         queueing.accepted(replica.now(), accepted.index());
-        catchUp.accepted(replica.now(), accepted.index());
         deadlines.accepted(accepted.proposalId(), accepted.index());
     }
 
@@ -261,7 +247,6 @@ public final class Batcher {
         Effect.RoleChanged now = replica.role();
         pace.leaderChanged();
         queueing.leaderChanged();
-        catchUp.leaderChanged();
         if (context.everyMember()) {
             passOn();
         } else if (before.role().leads() && (!leads() || now.term() != before.term())) {
@@ -300,28 +285,9 @@ public final class Batcher {
         }
     }
 
-    /** Refuses bundles whose clients no longer wait, and sets the pace for voters and {@code learners} that lag. */
-    public void tick(long now, Supplier<List<MemberProgress>> learners) {
+    /** Refuses bundles whose clients no longer wait. */
+    public void tick(long now) {
         pending.tick(now, queue.expire(now));
-        if (now - lagCheckedAt < LAG_CHECK_NANOS) {
-            return;
-        }
-        lagCheckedAt = now;
-        List<MemberProgress> others = new ArrayList<>();
-        if (leads()) {
-            others.addAll(protocol.progressOfVoters());
-            others.addAll(learners.get());
-        }
-        List<Integer> awaited = laggards.update(now, progress.handed().index(), others);
-        // A Byzantine member must not fill the log.
-        if (catchUp.slow(!awaited.isEmpty()) && Long.bitCount(++slowdowns) == 1) {
-            LOG.info(
-                    "group {}: node {} is behind, so clients are slowed down while it catches up ({} times"
-                            + " so far)",
-                    context.group().name(),
-                    awaited.get(0),
-                    slowdowns);
-        }
     }
 
     /** Everything up to {@code index} is executed and answered; {@code entries} are the newest part of it. */

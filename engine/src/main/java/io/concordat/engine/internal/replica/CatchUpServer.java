@@ -16,7 +16,6 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
-import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
@@ -37,7 +36,7 @@ public final class CatchUpServer {
     private static final Logger LOG = Logs.of(CatchUpServer.class);
 
     /** The receiver verifies the signatures of a quorum for each. */
-    private static final int CERTIFIED_ENTRIES = 32;
+    private static final int CERTIFIED_ENTRIES = 256;
 
     private static final int ENTRIES = 512;
 
@@ -46,8 +45,6 @@ public final class CatchUpServer {
 
     private static final long BURST_NANOS = 250_000_000;
     private static final long CONTACT_NANOS = 30_000_000_000L;
-    /** Shorter than the lag at which a leader slows down, so that a learner that has ended does not seem to lag. */
-    private static final long CURRENT_NANOS = 2_500_000_000L;
 
     private final GroupParts parts;
     private final Set<Integer> reading = new TreeSet<>();
@@ -208,15 +205,6 @@ public final class CatchUpServer {
     private Bytes payload(@Nullable RecordKey key) throws StorageException {
         List<RecordOp.Put> found = key == null ? List.of() : parts.log.records(key.kind(), key.index(), key.index(), 1);
         return found.isEmpty() ? Bytes.EMPTY : found.get(0).payload();
-    }
-
-    /** Of the learners that have just asked. Each asks all voters in turn, also when it lacks nothing. */
-    public List<MemberProgress> progressOfLearners() {
-        long now = parts.node.now();
-        return needs.entrySet().stream()
-                .filter(need -> now - need.getValue().at() <= CURRENT_NANOS)
-                .map(need -> new MemberProgress(need.getKey(), need.getValue().after()))
-                .toList();
     }
 
     /** The index after which learners in contact need the log; {@link Long#MAX_VALUE} if there are none. */

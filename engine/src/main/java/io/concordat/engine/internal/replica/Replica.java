@@ -31,7 +31,6 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
-import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
@@ -108,9 +107,6 @@ public final class Replica extends ReplicaLoop {
 
         /** See {@link Protocol#keepLogAfter}. */
         long neededAfter();
-
-        /** As {@link Protocol#progressOfVoters}. */
-        List<MemberProgress> progressOfLearners();
     }
 
     /** Starts the protocol; {@link #start} starts the clock. */
@@ -461,7 +457,7 @@ public final class Replica extends ReplicaLoop {
                     context.writer().flush();
                 }
                 gate.releaseIfRoom();
-                batcher.tick(now, listener::progressOfLearners);
+                batcher.tick(now);
                 readiness.ticked(due, now);
                 refreshStatus();
                 ticker.ticked(now);

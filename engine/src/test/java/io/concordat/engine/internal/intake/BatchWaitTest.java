@@ -73,7 +73,7 @@ class BatchWaitTest {
     }
 
     @Test
-    void aQueueHoldsCommandsBackForAThirdOfTheLongestPauseAtMost() {
+    void aQueueHoldsCommandsBackForALimitedTime() {
         leader.submit(client, ContractNode.open(ContractNode.CLIENT));
         decide();
         leader.submit(client, ContractNode.commands(ContractNode.CLIENT, 1, "queued"));
@@ -83,7 +83,7 @@ class BatchWaitTest {
             leader.submit(client, ContractNode.commands(ContractNode.CLIENT, number, "a"));
         }
 
-        stage.advance(Duration.ofNanos(leader.main().longestPauseNanos() / 3 - 1));
+        stage.advance(Duration.ofNanos(Batcher.LONGEST_WAIT_NANOS - 1));
         assertThat(batchSizes()).hasSize(4);
         stage.advance(Duration.ofNanos(1));
         assertThat(batchSizes()).hasSize(5);

@@ -19,6 +19,7 @@ public final class Cores {
     /** The nanoseconds of a core that a thread would have got if it had always been busy. */
     private long share;
 
+    private long idleNanos;
     private long updatedAt;
     private long begun;
     private VirtualTime.@Nullable Task next;
@@ -38,7 +39,13 @@ public final class Cores {
         awaitNext();
     }
 
+    /** For how long at least one core has had no work. */
+    long idleNanos() {
+        return idleNanos + (jobs.size() < count ? time.now() - updatedAt : 0);
+    }
+
     private void update() {
+        idleNanos = idleNanos();
         share += (time.now() - updatedAt) * count / Math.max(count, jobs.size());
         updatedAt = time.now();
     }

@@ -25,6 +25,11 @@ public final class MachineCpu {
         return cores;
     }
 
+    /** For how long at least one of its own cores has had no work. */
+    public long idleNanos() {
+        return own.idleNanos();
+    }
+
     Costs costs() {
         return costs;
     }

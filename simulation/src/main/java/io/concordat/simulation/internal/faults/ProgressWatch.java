@@ -13,10 +13,10 @@ import io.concordat.simulation.internal.invariants.ProgressInvariants.Standing;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import io.concordat.simulation.internal.time.VirtualTime;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
-import java.util.Comparator;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -39,6 +39,8 @@ public final class ProgressWatch {
     private final long timeout;
 
     private final boolean shortTimeouts;
+    private final SortedMap<Integer, Long> idleNanos = new TreeMap<>();
+    private long idleAt;
 
     public ProgressWatch(SimulatedCluster cluster, Load load, SimulatedClient.Tally tally) {
         this.cluster = cluster;
@@ -126,22 +128,26 @@ public final class ProgressWatch {
     }
 
     private boolean anyIsBehind() {
+        Set<Integer> saturated = saturated();
         boolean any = false;
         for (int group = 0; group < load.groups() && !checks.broken(); group++) {
-            // Only the primary can slow a group down for a member that lags, and a Byzantine one need not.
-            any |= invariants(group).lagsShrink(hasByzantinePrimary(group) ? new TreeMap<>() : executed(group));
+            any |= invariants(group).lagsShrink(executed(group), saturated);
         }
         return any;
     }
 
-    /** Of the latest view that has begun: a member that lags may still follow the primary of an earlier one. */
-    private boolean hasByzantinePrimary(int group) {
-        return cluster.correctNodes().stream()
-                .map(node -> node.monitor(group).status())
-                .filter(status -> status != null && status.leader() != 0)
-                .max(Comparator.comparingLong(Protocol.Status::term))
-                .filter(status -> cluster.byzantine.contains(status.leader()))
-                .isPresent();
+    /** The members whose cores were idle for less than a tenth of the time since the last call. */
+    private Set<Integer> saturated() {
+        Set<Integer> found = new TreeSet<>();
+        for (SimulatedNode node : cluster.nodes) {
+            long idle = node.cpu().map(MachineCpu::idleNanos).orElse(time.now());
+            if (10 * (idle - idleNanos.getOrDefault(node.number, 0L)) < time.now() - idleAt) {
+                found.add(node.number);
+            }
+            idleNanos.put(node.number, idle);
+        }
+        idleAt = time.now();
+        return found;
     }
 
     private SortedMap<Integer, Long> executed(int group) {

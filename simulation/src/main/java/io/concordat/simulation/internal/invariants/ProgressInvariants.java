@@ -125,18 +125,20 @@ public final class ProgressInvariants {
     }
 
     /**
-     * A member that was behind at the previous call must be less behind now. Returns whether any is still behind.
+     * A member that was behind at the previous call must be less behind now, if it had the capacity. Returns whether
+     * any is still behind.
      *
      * @param executed the index of each correct member
+     * @param saturated those that had no CPU to spare since that call: the group does not wait for them
      */
-    public boolean lagsShrink(SortedMap<Integer, Long> executed) {
+    public boolean lagsShrink(SortedMap<Integer, Long> executed, Set<Integer> saturated) {
         long newest = executed.values().stream().max(Long::compare).orElse(0L);
         SortedMap<Integer, Long> behind = new TreeMap<>();
         executed.forEach((node, index) -> {
             long lag = newest - index;
             long before = lags.getOrDefault(node, Long.MAX_VALUE);
             checks.require(
-                    lag < before,
+                    lag < before || saturated.contains(node),
                     "lag-shrinks",
                     () -> "without faults, the lag of node " + node + " has gone from " + before + " to " + lag
                             + " entries");

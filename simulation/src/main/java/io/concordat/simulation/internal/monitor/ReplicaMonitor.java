@@ -16,7 +16,6 @@ import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
-import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
@@ -618,16 +617,6 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         @Override
         public void keepLogAfter(long index) {
             inner.keepLogAfter(index);
-        }
-
-        @Override
-        public List<MemberProgress> progressOfVoters() {
-            return inner.progressOfVoters();
-        }
-
-        @Override
-        public long longestPauseNanos() {
-            return inner.longestPauseNanos();
         }
 
         @Override

@@ -99,12 +99,26 @@ class ProgressInvariantsTest {
 
     @Test
     void onlyALagBeyondTheUsualOneMustShrink() {
-        assertThat(progress.lagsShrink(new TreeMap<>(Map.of(1, 100L, 2, 90L)))).isFalse();
-        assertThat(progress.lagsShrink(new TreeMap<>(Map.of(1, 500L, 2, 100L)))).isTrue();
-        assertThat(progress.lagsShrink(new TreeMap<>(Map.of(1, 600L, 2, 300L)))).isTrue();
+        assertThat(lagsShrink(100, 90, Set.of())).isFalse();
+        assertThat(lagsShrink(500, 100, Set.of())).isTrue();
+        assertThat(lagsShrink(600, 300, Set.of())).isTrue();
         assertThat(broken()).isEmpty();
 
-        assertThat(progress.lagsShrink(new TreeMap<>(Map.of(1, 700L, 2, 400L)))).isTrue();
+        assertThat(lagsShrink(700, 400, Set.of())).isTrue();
         assertThat(broken()).containsExactly("lag-shrinks");
+    }
+
+    @Test
+    void theLagOfAMemberWithoutSpareCpuMayGrow() {
+        lagsShrink(500, 100, Set.of());
+        assertThat(lagsShrink(700, 200, Set.of(2))).isTrue();
+        assertThat(broken()).isEmpty();
+
+        lagsShrink(900, 300, Set.of(1));
+        assertThat(broken()).containsExactly("lag-shrinks");
+    }
+
+    private boolean lagsShrink(long first, long second, Set<Integer> saturated) {
+        return progress.lagsShrink(new TreeMap<>(Map.of(1, first, 2, second)), saturated);
     }
 }
