@@ -47,6 +47,14 @@ public interface Protocol {
     default void avoidLeading(boolean avoids) {}
 
     /**
+     * At a leader that can transfer its leadership, the other voters that have been fit to lead for some seconds: they
+     * are in contact, keep up with the log, and have not lately had to make way for their disk or their links.
+     */
+    default List<Integer> fitSuccessors() {
+        return List.of();
+    }
+
+    /**
      * A client waits until other members have executed what is committed here. If they would learn of that commit only
      * after a pause, the next step should tell them. Called between steps.
      */

@@ -23,6 +23,8 @@ import java.util.List;
  */
 final class Follower implements RoleState {
     private static final long UNSET = Long.MIN_VALUE;
+    /** On probation, a replica campaigns so many election timeouts late: by then the others have had their chance. */
+    private static final int RELUCTANCE = 2;
 
     private final RaftCore core;
     private final ForwardedReads reads;
@@ -77,7 +79,8 @@ final class Follower implements RoleState {
         if (core.leader.node() != 0) {
             core.timeout.observe(core.leader.delay(now), now);
         }
-        if ((now < deadline && !core.isOnlyMember()) || core.leader.leaseBinds(now)) {
+        long due = deadline + (core.onProbation() ? RELUCTANCE * core.timeout.nanos() : 0);
+        if ((now < due && !core.isOnlyMember()) || core.leader.leaseBinds(now)) {
             return Transition.NONE;
         }
         if (core.mayCampaign()) {
@@ -132,7 +135,15 @@ final class Follower implements RoleState {
         core.log.commitTo(Math.min(beat.index(), acknowledgements.verified(core.term())));
         acknowledge(sender);
         if (!core.recovery.stateLost()) {
-            core.out.send(sender, new HeartbeatReply(core.term(), beat.round(), core.isFull()));
+            HeartbeatReply reply = new HeartbeatReply(core.term(), beat.round(), core.isFull());
+            core.out.send(sender, core.mayCampaign() && !core.onProbation() ? reply : new HealthReport.Unfit(reply));
+        }
+    }
+
+    @Override
+    public void reported(int sender, HealthReport report) {
+        if (report instanceof HealthReport.Behind behind && sender == core.leader.node()) {
+            core.leader.committed(behind.commit());
         }
     }
 
@@ -151,7 +162,8 @@ final class Follower implements RoleState {
 
     @Override
     public boolean quiescent() {
-        return core.leader.alive(core.now()) && reads.isEmpty();
+        // Only the replies to heartbeats tell the leader of a probation.
+        return core.leader.alive(core.now()) && reads.isEmpty() && !core.onProbation();
     }
 
     @Override

@@ -49,6 +49,8 @@ final class FollowerProgress {
 
     private record InFlight(long last, int bytes) {}
 
+    final FollowerHealth health;
+
     private State state = State.PROBE_DUE;
     /** The next entry to send; always above {@code match}. */
     private long next;
@@ -67,6 +69,9 @@ final class FollowerProgress {
     /** Where the logs match if all that was sent has arrived; null while a snapshot is offered. */
     private @Nullable Position reached;
 
+    /** The position of the follower's last acknowledgement; null unless entries are replicated. */
+    private @Nullable Position confirmed;
+
     private long waitingSince;
     /** Outlasts {@code SNAPSHOT_OFFERED}, because the transfer may continue; null while replicating. */
     private @Nullable SnapshotMark offered;
@@ -83,6 +88,7 @@ final class FollowerProgress {
         this.next = next;
         this.windowBytes = windowBytes;
         this.lastContact = now;
+        this.health = new FollowerHealth(now);
     }
 
     State state() {
@@ -140,6 +146,16 @@ final class FollowerProgress {
 
     void answeredEntries(Verdict verdict) {
         mayRecover = verdict != Verdict.ACCEPTED;
+        health.expectNoAnswer();
+    }
+
+    void confirms(Position position) {
+        confirmed = position;
+    }
+
+    @Nullable
+    Position confirmed() {
+        return confirmed;
     }
 
     void contacted(long now) {
@@ -149,6 +165,7 @@ final class FollowerProgress {
     /** See {@link OwnClock}. */
     void postpone(long nanos, long now) {
         lastContact = Math.min(now, lastContact + nanos);
+        health.postpone(nanos);
     }
 
     /** The hash of the entry before {@link #next}, if that was the last one sent. */
@@ -235,6 +252,7 @@ final class FollowerProgress {
     @Nullable
     Position askAgain(long boundary, long now) {
         waitingSince = now;
+        health.asked(now);
         if (reached == null || reached.index() < boundary) {
             if (awaitsProbeAnswer()) {
                 state = State.PROBE_DUE;
@@ -321,6 +339,7 @@ final class FollowerProgress {
 
     private void probe(long from) {
         next = from;
+        confirmed = null;
         state = State.PROBE_DUE;
         inFlight.clear();
         bytesInFlight = 0;

@@ -105,12 +105,12 @@ final class KnownLeader {
         return news;
     }
 
-    /** The connection to {@code node} was reset, so its process has probably ended. */
+    /** The connection to {@code node} was reset, as when its process ends or its kernel gives up a lane. */
     void reset(int node) {
         gone |= node == leader;
     }
 
-    /** Not for heartbeats: their commit index ends where the log of this replica is known to match. */
+    /** Not for the index of a heartbeat, which ends where the log of this replica is known to match. */
     void committed(long index) {
         reportedCommit = Math.max(reportedCommit, index);
     }
@@ -140,7 +140,7 @@ final class KnownLeader {
             return "";
         }
         return gone
-                ? "the process of node " + leader + " has ended"
+                ? "the connection to node " + leader + " was closed"
                 : "node " + leader + " has sent nothing for " + (now - contact) / 1_000_000 + " ms";
     }
 }

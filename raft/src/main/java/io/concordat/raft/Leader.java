@@ -17,6 +17,7 @@ import io.concordat.raft.RaftMessage.HeartbeatReply;
 import io.concordat.raft.RaftMessage.ReadIndex;
 import io.concordat.raft.RaftMessage.ReadIndexReply;
 import io.concordat.raft.RaftMessage.Verdict;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,13 +25,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Orders proposals, replicates them, commits what a majority holds ({@link #advanceCommit}) and confirms reads. Steps
- * down in {@link #tick} without a quorum, and in {@link Roles#adopt} for a later term.
+ * down in {@link #tick} without a quorum or if it holds up the group, and in {@link Roles#adopt} for a later term.
  */
 final class Leader implements RoleState {
     /** After so many election timeouts without contact, a follower gets a snapshot when it returns. */
     private static final int CONTACT = 8;
 
-    private static final long NEVER = Long.MIN_VALUE;
+    /** After so many election timeouts in which its entries reach no majority, a leader makes way. */
+    private static final int STARVATION = 3;
+    /** A follower that has been fit to lead for so many election timeouts is not just having a good moment. */
+    private static final int PROVEN_FIT = 10;
+
     private static final Effect.Intake NO_SPACE = new Effect.Intake(Effect.Proposals.NO_SPACE, 0);
 
     private final RaftCore core;
@@ -38,6 +43,8 @@ final class Leader implements RoleState {
     private final LeadershipTransfer transfer;
     private final Replication replication;
     private final LeaderReads reads;
+    private final LeaderDisk disk;
+    private final int patience;
     private ClusterTime time;
     private List<Integer> voters = List.of();
     /** The end of the last sleep. No follower has owed an answer for longer. */
@@ -48,9 +55,6 @@ final class Leader implements RoleState {
     private long tickedAt;
     private long committedAt;
     private long lastCommitNanos;
-    /** Since when a majority of the others has synced an entry that this disk has not. */
-    private long overtakenAt = NEVER;
-
     private long yieldAt = Long.MIN_VALUE;
     private Effect.Intake announced = Effect.Intake.OPEN;
 
@@ -59,6 +63,8 @@ final class Leader implements RoleState {
         this.transfer = transfer;
         this.replication = new Replication(core.term(), core.log, core.config, core.out, core::nextToken);
         this.reads = new LeaderReads(core.config.pendingReads(), core.config.leaseNanos());
+        this.disk = new LeaderDisk(core.log, core.config);
+        this.patience = STARVATION * core.fitness.patience(core.now());
         this.time = new ClusterTime(core.log.lastProposedNanos(), core.now());
     }
 
@@ -93,6 +99,7 @@ final class Leader implements RoleState {
         long proposed = Math.max(log.lastProposedNanos(), time.at(core.now()));
         Batch batch = Batch.of(log.lastIndex() + 1, proposed, wallMillis, bundles);
         log.append(LogChain.append(log.tail().hash(), core.term(), batch, core.context));
+        disk.appended(core.now());
         followers.forEach((node, progress) -> replication.replicate(node, progress, core.now()));
     }
 
@@ -150,12 +157,12 @@ final class Leader implements RoleState {
         return core.isFull() || haveSpace < FaultModel.CRASH.quorum(voters.size());
     }
 
-    /** With a full disk this leader can only serve reads, so it transfers leadership to a member that has room. */
-    private void yieldForSpace() {
-        if (core.isFull() && core.now() >= yieldAt && !transfer.inProgress()) {
+    /** With a full disk this leader can only serve reads, and with a slow one it sets the pace of the group. */
+    private void yieldForDisk() {
+        if ((core.isFull() || disk.staysSlow()) && core.now() >= yieldAt && !transfer.inProgress()) {
             int successor = bestSuccessor();
             FollowerProgress progress = followers.get(successor);
-            if (progress != null && !progress.isFull()) {
+            if (progress != null && !progress.isFull() && (core.isFull() || fitFor(progress, 1))) {
                 yieldAt = core.now() + 2 * core.timeout.nanos();
                 transferRequested(0, successor);
             }
@@ -177,20 +184,31 @@ final class Leader implements RoleState {
         }
     }
 
-    /** The member in contact that has room and has synced most; 0 for none. */
+    /** The member in contact that has room, is fit, and has synced most, in this order; 0 for none. */
     private int bestSuccessor() {
-        int best = 0;
-        long most = -1;
-        for (Map.Entry<Integer, FollowerProgress> follower : followers.entrySet()) {
-            FollowerProgress progress = follower.getValue();
-            // Room counts for more than a few entries: without it, the successor cannot accept proposals.
-            long value = progress.match() + (progress.isFull() ? 0 : RaftMessage.MAX_TERM);
-            if (progress.isConnected() && inContact(progress, 1) && value > most) {
-                best = follower.getKey();
-                most = value;
-            }
-        }
-        return best;
+        Comparator<FollowerProgress> better = Comparator.comparing((FollowerProgress each) -> !each.isFull())
+                .thenComparing(each -> fitFor(each, 1))
+                .thenComparingLong(FollowerProgress::match);
+        return followers.entrySet().stream()
+                .filter(follower -> isReachable(follower.getValue()))
+                .max(Map.Entry.comparingByValue(better))
+                .map(Map.Entry::getKey)
+                .orElse(0);
+    }
+
+    List<Integer> fitSuccessors() {
+        return followers.entrySet().stream()
+                .filter(follower -> fitFor(follower.getValue(), PROVEN_FIT))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private boolean fitFor(FollowerProgress progress, int electionTimeouts) {
+        return isReachable(progress) && progress.health.fitFor(electionTimeouts * core.timeout.nanos(), core.now());
+    }
+
+    private boolean isReachable(FollowerProgress progress) {
+        return progress.isConnected() && inContact(progress, 1);
     }
 
     private boolean inContact(@Nullable FollowerProgress progress, int electionTimeouts) {
@@ -206,8 +224,15 @@ final class Leader implements RoleState {
     @Override
     public Transition tick() {
         if (holdsUpGroup() || !hasQuorum()) {
-            core.out.because(hasQuorum() ? "its disk is far behind those of the others" : "no majority answers");
+            if (!hasQuorum()) {
+                core.out.because("no majority answers");
+            }
             core.timeout.termRanOut(core.term());
+            return Transition.FOLLOW;
+        }
+        if (starvesGroup()) {
+            core.out.because("its heartbeats reach a majority, but its entries do not; check the MTU of its links");
+            core.fitness.madeWayForLinks(core.now());
             return Transition.FOLLOW;
         }
         core.timeout.observe(delay(), core.now());
@@ -216,9 +241,13 @@ final class Leader implements RoleState {
         }
         tickedAt = core.now();
         heartbeatIfDue();
-        yieldForSpace();
+        yieldForDisk();
         followers.forEach((node, progress) -> {
+            judge(progress);
             if (progress.overdue(core.now(), core.timeout.nanos() / 2)) {
+                if (commitStalls()) {
+                    replication.askWhetherLaneMoves(node, progress);
+                }
                 replication.askAgain(node, progress, core.now());
             }
             replication.replicate(node, progress, core.now());
@@ -226,9 +255,39 @@ final class Leader implements RoleState {
         return Transition.NONE;
     }
 
-    /** A leader executes only what its own disk has. If all disks are slow, another leader would be no faster. */
+    private void judge(FollowerProgress progress) {
+        progress.health.compare(progress.match(), core.log.commit(), core.timeout.nanos(), core.now());
+        if (!isReachable(progress)) {
+            progress.health.expectNoAnswer();
+        }
+        if (!isReachable(progress) || progress.isFull()) {
+            progress.health.unfit(core.now());
+        }
+    }
+
+    /**
+     * Whether nothing is committed because entries do not arrive. Another leader may have better links, but only if the
+     * followers are a majority without this one. Otherwise it stays, and at least answers reads.
+     */
+    private boolean starvesGroup() {
+        long nanos = patience * core.timeout.nanos();
+        if (!commitStalls() || core.now() - committedAt < nanos) {
+            return false;
+        }
+        int reachable = 0;
+        int fed = 1;
+        for (FollowerProgress progress : followers.values()) {
+            if (isReachable(progress)) {
+                reachable++;
+                fed += progress.health.starved(nanos, core.now()) ? 0 : 1;
+            }
+        }
+        int quorum = FaultModel.CRASH.quorum(voters.size());
+        return fed < quorum && reachable >= quorum;
+    }
+
     private boolean holdsUpGroup() {
-        return overtakenAt != NEVER && core.now() - overtakenAt >= core.timeout.nanos();
+        return disk.hangs(core.timeout.nanos(), core.now());
     }
 
     @Override
@@ -247,8 +306,7 @@ final class Leader implements RoleState {
     @Override
     public boolean quiescent() {
         // A follower that lags reports another state. One that fetches a snapshot would campaign, and so drop it.
-        return followers.values().stream()
-                .noneMatch(progress -> progress.offered() != null && progress.isConnected() && inContact(progress, 1));
+        return followers.values().stream().noneMatch(progress -> progress.offered() != null && isReachable(progress));
     }
 
     @Override
@@ -305,7 +363,8 @@ final class Leader implements RoleState {
         heartbeatAt = core.now() + core.config.heartbeatNanos();
         followers.forEach((node, progress) -> {
             long commit = Math.min(core.log.commit(), progress.match());
-            core.out.send(node, new Heartbeat(core.term(), commit, reads.round(), progress.acknowledged()));
+            Heartbeat beat = new Heartbeat(core.term(), commit, reads.round(), progress.acknowledged());
+            core.out.send(node, commit < core.log.commit() ? new HealthReport.Behind(beat, core.log.commit()) : beat);
         });
         handOverIfReady();
     }
@@ -325,6 +384,14 @@ final class Leader implements RoleState {
             readRequested(new Question(sender, question.nonce()));
         }
         return Transition.NONE;
+    }
+
+    @Override
+    public void reported(int sender, HealthReport report) {
+        FollowerProgress reporter = followers.get(sender);
+        if (reporter != null && report instanceof HealthReport.Unfit) {
+            reporter.health.unfit(core.now());
+        }
     }
 
     private void replied(int sender, FollowerProgress progress, AppendReply reply) {
@@ -349,6 +416,7 @@ final class Leader implements RoleState {
                 progress.contacted(core.now());
             }
             progress.arrived(reply.index(), counts, core.now());
+            progress.confirms(reply.at());
             advanceCommit();
             handOverIfReady();
         }
@@ -357,7 +425,7 @@ final class Leader implements RoleState {
 
     @Override
     public Transition synced() {
-        overtakenAt = NEVER;
+        disk.synced(core.now());
         advanceCommit();
         return Transition.NONE;
     }
@@ -385,9 +453,7 @@ final class Leader implements RoleState {
             lastCommitNanos = core.now() - committedAt;
             committedAt = core.now();
         }
-        if (overtakenAt == NEVER && log.commit() > log.durable()) {
-            overtakenAt = core.now();
-        }
+        disk.committed(core.now());
         if (before < firstOwn && log.commit() >= firstOwn) {
             reads.release(log.commit());
         }
@@ -464,9 +530,7 @@ final class Leader implements RoleState {
     public void postpone(long nanos) {
         askingSince = Math.min(core.now(), askingSince + nanos);
         followers.values().forEach(progress -> progress.postpone(nanos, core.now()));
-        if (overtakenAt != NEVER) {
-            overtakenAt += nanos;
-        }
+        disk.postpone(nanos);
     }
 
     @Override
@@ -489,6 +553,7 @@ final class Leader implements RoleState {
         if (progress == null) {
             return;
         }
+        progress.health.unfit(core.now());
         if (restarted) {
             progress.restarted(core.log.lastIndex() + 1);
         } else {
@@ -508,6 +573,10 @@ final class Leader implements RoleState {
 
     @Override
     public void leave() {
+        if (holdsUpGroup() || disk.staysSlow()) {
+            core.out.because("its disk is far behind those of the others");
+            core.fitness.madeWayForDisk(core.log.writes.stallNanos(core.now()), core.now());
+        }
         core.leader.clear();
         // Other members find out from the new term, or from a timeout.
         reads.abandon().stream().filter(q -> q.asker() == core.self).forEach(this::refuse);

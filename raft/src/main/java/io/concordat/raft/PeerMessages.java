@@ -28,6 +28,13 @@ final class PeerMessages implements RaftMessage.Visitor {
         message.accept(sender, this);
     }
 
+    void received(int sender, HealthReport report) {
+        received(sender, report.plain());
+        if (report.term() == core.term()) {
+            roles.current().reported(sender, report);
+        }
+    }
+
     private void receivedInTerm(int sender, RaftMessage m) {
         if (m.term() > core.term()) {
             roles.adopt(m.term());

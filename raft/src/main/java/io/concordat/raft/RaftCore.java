@@ -29,6 +29,7 @@ final class RaftCore {
     final StateLossRecovery recovery;
     final RaftSnapshots snapshots;
     final ApplyCursor applying;
+    final Fitness fitness;
     private boolean avoidsLeading;
     private long now = Long.MIN_VALUE;
     private long startedAt;
@@ -43,6 +44,7 @@ final class RaftCore {
         this.context = start.context();
         this.config = RaftConfig.of(start.settings(), start.limits());
         this.timeout = new ElectionTimeout(config.electionNanos());
+        this.fitness = new Fitness(config);
         this.random = start.random();
         this.out = out;
         this.ballot = new Ballot(start.hardState(), out);
@@ -128,6 +130,10 @@ final class RaftCore {
                 && term() < RaftMessage.MAX_TERM - 1;
     }
 
+    boolean onProbation() {
+        return fitness.onProbation(now);
+    }
+
     boolean diskStalls() {
         return log.writes.stallNanos(now) >= timeout.nanos();
     }
@@ -151,6 +157,7 @@ final class RaftCore {
     void writeDone(long seq) {
         lastWriteNanos = log.writes.stallNanos(now);
         timeout.written(lastWriteNanos);
+        fitness.written(lastWriteNanos, now);
         log.writes.done(seq);
         log.cache.evict(log.durable());
     }

@@ -31,7 +31,7 @@ public final class RaftFactory implements ProtocolFactory {
 
     @Override
     public Message.Codec codec() {
-        return new RaftCodec();
+        return HealthReport::decode;
     }
 
     @Override

@@ -128,6 +128,11 @@ public final class RaftProtocol implements Protocol {
     }
 
     @Override
+    public List<Integer> fitSuccessors() {
+        return roles.current() instanceof Leader leader ? leader.fitSuccessors() : List.of();
+    }
+
+    @Override
     public void announceCommit() {
         if (roles.current() instanceof Leader leader) {
             leader.announceCommit();
@@ -204,6 +209,8 @@ public final class RaftProtocol implements Protocol {
         public void on(Event.Received event) {
             if (event.message() instanceof RaftMessage message) {
                 fromPeers.received(event.sender(), message);
+            } else if (event.message() instanceof HealthReport report) {
+                fromPeers.received(event.sender(), report);
             }
         }
 

@@ -80,6 +80,17 @@ final class Replication {
         }
     }
 
+    /**
+     * Tells a hanging disk from a blocked lane: asks, behind all entries, for a position that the follower has synced
+     * already. It answers that at once, whatever its disk does.
+     */
+    void askWhetherLaneMoves(int node, FollowerProgress progress) {
+        Position synced = progress.confirmed();
+        if (synced != null) {
+            append(node, progress, synced, List.of());
+        }
+    }
+
     /** Reads the entries of one message. A follower that catches up would otherwise cost each entry several reads. */
     private void readFor(FollowerProgress progress) {
         long from = readFrom(progress);

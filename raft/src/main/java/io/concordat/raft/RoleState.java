@@ -67,4 +67,7 @@ interface RoleState {
     default long neededAfter() {
         return Long.MAX_VALUE;
     }
+
+    /** After the plain message of {@code report} was received. */
+    default void reported(int sender, HealthReport report) {}
 }

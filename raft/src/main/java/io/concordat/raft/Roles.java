@@ -14,7 +14,8 @@ import io.concordat.runtime.Invariant;
  *   TAKE_OVER  Follower     → Candidate      its leader transfers the leadership to it
  *   LEAD       Candidate    → Leader         a majority voted for it, itself included once that vote is synced
  *   FOLLOW     any          → Follower       a later term, a leader of this term, a vote given, or a state loss;
- *                                            Leader also: no quorum in contact, or its own disk stalls
+ *                                            Leader also: no quorum in contact, its own disk stalls, or its
+ *                                            entries reach no majority
  * </pre>
  */
 final class Roles {

@@ -1,6 +1,7 @@
 package io.concordat.raft;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.transport.Transport.Lane;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -17,12 +18,18 @@ final class SlowLinks {
     private final long bytesPerSecond;
     private final TreeMap<String, Long> busyUntil = new TreeMap<>();
     private final List<UnderWay> underWay = new ArrayList<>();
+    private long entryDelayNanos;
     long bytesSent;
 
     SlowLinks(TestCluster cluster, long roundTripMillis, long bytesPerSecond) {
         this.cluster = cluster;
         this.latencyNanos = roundTripMillis * 1_000_000 / 2;
         this.bytesPerSecond = bytesPerSecond;
+    }
+
+    /** The lane of the entries takes so much longer, as behind a backlog of other groups. */
+    void delayEntries(long millis) {
+        entryDelayNanos = millis * 1_000_000;
     }
 
     void run(int ticks) {
@@ -45,7 +52,8 @@ final class SlowLinks {
             String link = flying.from() + "-" + flying.to() + message.lane();
             long free = Math.max(cluster.now, busyUntil.getOrDefault(link, 0L));
             busyUntil.put(link, free + bytes * 1_000_000_000L / bytesPerSecond);
-            underWay.add(new UnderWay(busyUntil.get(link) + latencyNanos, flying));
+            long delay = latencyNanos + (message.lane() == Lane.REPLICATION ? entryDelayNanos : 0);
+            underWay.add(new UnderWay(busyUntil.get(link) + delay, flying));
         }
         cluster.network.clear();
     }

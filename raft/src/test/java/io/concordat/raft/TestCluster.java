@@ -12,7 +12,6 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.ProtocolStart.Recovery;
-import io.concordat.raft.RaftMessage.RaftCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,10 +35,14 @@ final class TestCluster {
     private long nextId = 1;
 
     /** A message in flight between two incarnations. */
-    record InFlight(int from, long fromIncarnation, int to, long toIncarnation, RaftMessage message) {
+    record InFlight(int from, long fromIncarnation, int to, long toIncarnation, Message whole) {
+        RaftMessage message() {
+            return whole instanceof HealthReport report ? report.plain() : (RaftMessage) whole;
+        }
+
         @Override
         public String toString() {
-            return from + "->" + to + " " + message;
+            return from + "->" + to + " " + message();
         }
     }
 
@@ -79,12 +82,11 @@ final class TestCluster {
         network.add(new InFlight(from.node, from.incarnation, to.node, to.incarnation, overTheWire(send.message())));
     }
 
-    static RaftMessage overTheWire(Message m) {
+    static Message overTheWire(Message m) {
         Bytes payload = Bytes.concat(m.payload().toArray(Bytes[]::new));
         try {
-            return new RaftCodec()
-                    .decode(new Message.Codec.Input(
-                            Fixtures.CONTEXT, m.kind(), m.term(), m.index(), m.body(), payload, Limits.DEFAULTS));
+            return HealthReport.decode(new Message.Codec.Input(
+                    Fixtures.CONTEXT, m.kind(), m.term(), m.index(), m.body(), payload, Limits.DEFAULTS));
         } catch (MalformedException e) {
             throw new AssertionError("an honest message: " + m, e);
         }
@@ -96,7 +98,7 @@ final class TestCluster {
         boolean connected =
                 flying.fromIncarnation() == at(flying.from()).incarnation && flying.toIncarnation() == to.incarnation;
         if (connected && !cut.contains(flying.from() + "-" + flying.to())) {
-            to.step(new Event.Received(flying.from(), flying.message()));
+            to.step(new Event.Received(flying.from(), flying.whole()));
             checkLeaders();
         }
     }

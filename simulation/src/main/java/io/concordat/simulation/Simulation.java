@@ -115,7 +115,8 @@ public final class Simulation {
      * administrator also changes the cluster in most seeds; with {@code changes} or {@code all,changes}, in every seed.
      * {@code cpu} selects {@code slow-cpu}, {@code shared-cpu} and {@code cold-start}. {@code all} has them in some
      * seeds. A list that names any of them, and no changes, runs every seed on busy machines, which must show progress
-     * under load. {@code grey} selects {@code wrong-mtu}, {@code worn-disk}, {@code silent-host} and {@code thin-uplink}.
+     * under load. {@code grey} selects {@code wrong-mtu}, {@code worn-disk}, {@code silent-host} and
+     * {@code thin-uplink}.
      */
     public Simulation faults(String names) {
         FaultSelection selection = FaultSelection.parse(names);

@@ -600,6 +600,11 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
+        public List<Integer> fitSuccessors() {
+            return inner.fitSuccessors();
+        }
+
+        @Override
         public void announceCommit() {
             inner.announceCommit();
         }
