@@ -46,6 +46,24 @@ public interface Node extends AutoCloseable {
         return CompletableFuture.completedFuture(status(group));
     }
 
+    /**
+     * Runs {@code task} each time that this member becomes the leader of {@code group}, or its primary under PBFT, and
+     * interrupts it when that ends. It starts when this member has executed every command that was acknowledged before
+     * its election and before this call. A change of the cluster that keeps the leader does not interrupt it.
+     *
+     * <p>A task that returns runs again at the next election of this member. One that throws is logged, and runs again
+     * after a pause. Two runs on one member never overlap. A run may overlap with one on the next leader, until this
+     * member has noticed the loss and the task has obeyed its interrupt, so guard its effects with the fence.
+     *
+     * @return a handle; closing it, or the node, interrupts the task and waits up to five seconds for it
+     * @throws IllegalArgumentException as {@link #group} does
+     * @throws IllegalStateException if the node is closed
+     * @throws UnsupportedOperationException for a node that this library did not make
+     */
+    default AutoCloseable whileLeading(String group, LeaderTask task) {
+        throw new UnsupportedOperationException(getClass().getName() + " runs no tasks");
+    }
+
     /** Why this node is not ready, for all its groups; empty if it is ready. Never blocks. */
     default List<Condition> conditions() {
         return List.of();
@@ -58,7 +76,8 @@ public interface Node extends AutoCloseable {
 
     /**
      * Calls {@code listener} after a change of role, term, leader or readiness, with the newest status: changes in
-     * quick succession may be reported as one.
+     * quick succession may be reported as one. There is no call for the present status, so ask {@link #status} after
+     * this call. A new leader may still be executing earlier commands: start its work with {@link #whileLeading}.
      *
      * @return a handle; closing it removes the listener
      */

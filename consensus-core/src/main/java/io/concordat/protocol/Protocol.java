@@ -35,6 +35,14 @@ public interface Protocol {
         return status().commitIndex();
     }
 
+    /**
+     * At a leader, the index from which every entry that it has decided is its own proposal of this term; else 0. It
+     * grows within a term only if the replica takes over what others have decided.
+     */
+    default long leadsFrom() {
+        return 0;
+    }
+
     /** Whether a leader accepts a proposal now. If not, it is asked again after the next event. */
     default boolean proposable() {
         return true;

@@ -19,6 +19,7 @@ import io.concordat.engine.internal.host.HostedGroups;
 import io.concordat.engine.internal.host.NodeAdministration;
 import io.concordat.engine.internal.host.SpaceWatch;
 import io.concordat.engine.internal.idle.SharedHeartbeats;
+import io.concordat.engine.internal.leading.Tenures;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -197,6 +198,18 @@ public final class ReplicaHost implements AutoCloseable {
         CompletableFuture<Void> over = new CompletableFuture<>();
         replica(group).transferLeadership(node, () -> over.complete(null));
         return over.thenApplyAsync(nothing -> status(group), ChangeFeed.LISTENERS);
+    }
+
+    /**
+     * One run of {@link io.concordat.api.Node#whileLeading}, without its thread: {@code began} gets the fence when the
+     * task may start, and {@code ended} runs when it must stop. Both run on a loop of the node, and must neither block
+     * nor throw. Nothing begins in a group that this node does not host.
+     *
+     * @return a handle; closing it withdraws the claim
+     */
+    public AutoCloseable claimLeadership(int group, LongConsumer began, Runnable ended) {
+        GroupHost hosted = groups.get(group);
+        return hosted == null ? () -> {} : hosted.claim(Tenures.Claim.of(began, ended));
     }
 
     /** As {@link io.concordat.api.Node#conditions}. Far cheaper than the {@link #metrics} of all groups. */

@@ -468,12 +468,16 @@ public final class RunningNode extends HostedNode {
     /** Stops cleanly: the log is synced and sealed, ports and files are free when it returns. */
     @Override
     public void close() {
+        shutdown.close(jobs, this::closeClients, epochs, host, setup.runtime());
+    }
+
+    private void closeClients() {
         ClusterConnection.Groups connected;
         synchronized (this) {
             closed = true;
             connected = clients;
         }
-        shutdown.close(secret, this::closeFronts, connected, epochs, host, setup.runtime());
+        NodeShutdown.closeEach(secret, this::closeFronts, connected);
     }
 
     private void closeFronts() {

@@ -86,6 +86,11 @@ final class Agreement {
                 && !overtaken();
     }
 
+    /** See {@link io.concordat.protocol.Protocol#leadsFrom}. */
+    long firstOwn() {
+        return Math.max(reproposed, execution.decidedElsewhere()) + 1;
+    }
+
     /** Whether the next slot was decided without this primary. Then the others are in a later view. */
     private boolean overtaken() {
         Slot slot = core.slots.find(next);

@@ -264,6 +264,11 @@ public final class PbftProtocol implements Protocol {
     }
 
     @Override
+    public long leadsFrom() {
+        return role().leads() ? agreement.firstOwn() : 0;
+    }
+
+    @Override
     public long catchUpIndex() {
         return Math.max(execution.executed(), contact.executedByOthers());
     }

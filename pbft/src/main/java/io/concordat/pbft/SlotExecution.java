@@ -53,6 +53,8 @@ final class SlotExecution {
     /** The write that installed the last snapshot. Later entries are executed after it. */
     private long restartedBy;
 
+    private long decidedElsewhere;
+
     /** An entry that is being written. */
     private record Written(long ioSeq, long index) {}
 
@@ -66,6 +68,7 @@ final class SlotExecution {
         this.batches = new ExecutedBatches(core);
         this.tail = start.tail();
         this.replayTo = tail.index();
+        this.decidedElsewhere = tail.index();
         this.durable = tail.index();
         this.applying = start.executed();
         this.applied = applying;
@@ -74,6 +77,14 @@ final class SlotExecution {
     /** The last slot that is decided here together with all slots before it. */
     long executed() {
         return tail.index();
+    }
+
+    /**
+     * The last executed slot that this replica has not seen decided in the view that it was in. A primary that was
+     * replaced may learn of such slots before it learns of the new view.
+     */
+    long decidedElsewhere() {
+        return decidedElsewhere;
     }
 
     LogTail tail() {
@@ -125,6 +136,9 @@ final class SlotExecution {
             core.reserve.stored(batch.size());
         }
         tail = new LogTail(NO_VIEW, batch.index(), hash);
+        if (certificate.view() != core.view.number()) {
+            decidedElsewhere = batch.index();
+        }
         appended += entry.size();
         batches.logged(batch, certificate.digest());
         backlog.put(batch.index(), batch.heapBytes());
@@ -158,6 +172,7 @@ final class SlotExecution {
         Invariant.check(
                 position.index() > tail.index(), "a snapshot at %d in place of %d", position.index(), tail.index());
         tail = position;
+        decidedElsewhere = position.index();
         chains.clear();
         written.clear();
         ready.clear();

@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Proposals for slots that are already decided: they are late or forged, and stop no correct replica. */
 class StaleProposalTest {
-    @Test
-    void anOldPrimaryProposesNothingWhereALaterViewHasDecided() {
-        TestGroup group = new TestGroup(4);
+    private static Predicate<Flight> replaceFirstPrimaryUnnoticed(TestGroup group) {
         // Only requests of node 1 arrive, and it receives everything except the view change.
         Predicate<Flight> cut = f -> (f.from() == 1 && !(f.message() instanceof Fetch || f.message() instanceof Beat))
                 || (f.to() == 1
@@ -36,6 +34,26 @@ class StaleProposalTest {
         group.propose(2, 1);
         group.pass(500);
         assertThat(group.member(1).view()).isZero();
+        return cut;
+    }
+
+    @Test
+    void anOldPrimaryDoesNotLeadFromWhatALaterViewHasDecided() {
+        TestGroup group = new TestGroup(4);
+        assertThat(group.member(1).protocol.leadsFrom()).isEqualTo(2);
+        replaceFirstPrimaryUnnoticed(group);
+
+        assertThat(group.member(1).executed()).isGreaterThan(1);
+        assertThat(group.member(1).protocol.leadsFrom())
+                .isEqualTo(group.member(1).executed() + 1);
+        assertThat(group.member(2).protocol.leadsFrom()).isEqualTo(2);
+        assertThat(group.member(3).protocol.leadsFrom()).isZero();
+    }
+
+    @Test
+    void anOldPrimaryProposesNothingWhereALaterViewHasDecided() {
+        TestGroup group = new TestGroup(4);
+        Predicate<Flight> cut = replaceFirstPrimaryUnnoticed(group);
         long before = group.member(2).executed();
         assertThat(group.member(1).executed()).isEqualTo(before);
 

@@ -290,6 +290,10 @@ final class Leader implements RoleState {
         return disk.hangs(core.timeout.nanos(), core.now());
     }
 
+    long firstOwn() {
+        return firstOwn;
+    }
+
     @Override
     public boolean electing() {
         return core.log.commit() < firstOwn;

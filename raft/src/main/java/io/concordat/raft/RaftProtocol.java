@@ -118,6 +118,11 @@ public final class RaftProtocol implements Protocol {
     }
 
     @Override
+    public long leadsFrom() {
+        return roles.current() instanceof Leader leader ? leader.firstOwn() : 0;
+    }
+
+    @Override
     public long catchUpIndex() {
         return core.catchUpIndex();
     }

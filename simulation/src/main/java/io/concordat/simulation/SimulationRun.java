@@ -6,6 +6,7 @@ import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.SimulationResult.Violation;
 import io.concordat.simulation.internal.clients.SimulatedClient;
 import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
+import io.concordat.simulation.internal.clients.SimulatedLeaderTasks;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.faults.DifferingMembers;
@@ -34,6 +35,7 @@ final class SimulationRun {
     final SimulatedCluster cluster;
     private final SimulatedClient.Tally tally = new SimulatedClient.Tally();
     final List<SimulatedClient> clients;
+    final SimulatedLeaderTasks leaderTasks;
     /** One for each further group that has come into force. */
     private final List<SimulatedClient> ofOtherGroups = new ArrayList<>();
 
@@ -48,6 +50,7 @@ final class SimulationRun {
         this.seed = seed;
         this.cluster = new SimulatedCluster(plan, seed);
         this.clients = SimulatedClient.all(cluster, tally, behaviours);
+        this.leaderTasks = new SimulatedLeaderTasks(cluster, seed);
         this.faults = new FaultInjector(cluster, clients);
         this.invalidChanges = new InvalidChanges(cluster, seed);
         this.hostile = plan.hostileClient ? new SimulatedClient.HostileClient(cluster, seed) : null;
@@ -78,6 +81,7 @@ final class SimulationRun {
             node.start();
         }
         clients.forEach(SimulatedClient::start);
+        leaderTasks.start();
         startClientsOfNewGroups(cluster.first());
         cluster.epochs.onInForce(this::startClientsOfNewGroups);
         if (progress != null) {
@@ -94,6 +98,7 @@ final class SimulationRun {
         invalidChanges.stop();
         healing = true;
         clients.forEach(SimulatedClient::quiesce);
+        leaderTasks.quiesce();
         ofOtherGroups.forEach(SimulatedClient::quiesce);
         if (!cluster.invariants.checks.broken()) {
             heal();
@@ -146,6 +151,10 @@ final class SimulationRun {
                 .map(client -> new Healing(cluster, List.of(client)))
                 .toList();
         others.forEach(Healing::recover);
+        if (cluster.plan.leaderTasks) {
+            main.awaitTasks(leaderTasks);
+            others.forEach(group -> group.awaitTasks(leaderTasks));
+        }
         if (hostile != null) {
             hostile.stop();
         }

@@ -3,6 +3,7 @@ package io.concordat.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.Concordat;
+import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
 import io.concordat.net.SecretFile;
 import io.concordat.node.ClusterInit;
@@ -14,12 +15,16 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -30,6 +35,7 @@ import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ClassUtils;
@@ -57,6 +63,33 @@ class StarterTest {
                     .doesNotHaveBean(Node.class)
                     .doesNotHaveBean(ConcordatClient.class)
                     .doesNotHaveBean(HealthIndicator.class));
+        }
+    }
+
+    @Test
+    void aLeadersTaskThatIsABeanEndsBeforeTheBeansThatItUses() {
+        List<String> events = new CopyOnWriteArrayList<>();
+        CountDownLatch runs = new CountDownLatch(1);
+        WITH_MACHINE
+                .withPropertyValues("concordat.member.mode=in-memory")
+                .withBean("repository", DisposableBean.class, () -> () -> events.add("repository closed"))
+                .withBean(LeaderTask.class, () -> fence -> {
+                    runs.countDown();
+                    try {
+                        new CountDownLatch(1).await();
+                    } finally {
+                        events.add("task ended");
+                    }
+                })
+                .withUserConfiguration(LeadersJob.class)
+                .run(context -> runs.await());
+        assertThat(events).containsExactly("task ended", "repository closed");
+    }
+
+    static final class LeadersJob {
+        @Bean
+        AutoCloseable job(Node node, LeaderTask task, @Qualifier("repository") DisposableBean repository) {
+            return node.whileLeading("sum", task);
         }
     }
 

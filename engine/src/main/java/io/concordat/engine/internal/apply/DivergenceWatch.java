@@ -7,6 +7,7 @@ import io.concordat.change.Roster;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.engine.internal.context.Conditions;
 import io.concordat.engine.internal.context.Outvoted;
+import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.runtime.internal.Logs;
 import java.util.Collections;
@@ -171,6 +172,11 @@ public final class DivergenceWatch {
      */
     public boolean disputed() {
         return disputed;
+    }
+
+    /** Whether a program must not rely on the state here. Any thread. */
+    public boolean inDoubt(StateStanding standing) {
+        return standing.outvoted() || disputed || conditions.holds(Condition.STATES_DIFFER);
     }
 
     /** The state was replaced by that at {@code index}. */

@@ -1,9 +1,7 @@
 package io.concordat.engine.internal.apply;
 
-import io.concordat.api.Condition;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.context.Conditions;
 import io.concordat.engine.internal.context.LocalReads;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.StateStanding;
@@ -19,7 +17,6 @@ final class StaleAnswers implements LocalReads.State {
     private static final Outcome STOPPED = LocalReads.notReady("this member has stopped");
 
     private final StateStanding standing;
-    private final Conditions conditions;
     private final DivergenceWatch divergence;
     private final MachineCalls calls;
     private final Supplier<@Nullable GroupMachine> running;
@@ -31,7 +28,6 @@ final class StaleAnswers implements LocalReads.State {
             MachineCalls calls,
             Supplier<@Nullable GroupMachine> running) {
         this.standing = context.parts().standing;
-        this.conditions = context.conditions();
         this.divergence = divergence;
         this.calls = calls;
         this.running = running;
@@ -50,7 +46,7 @@ final class StaleAnswers implements LocalReads.State {
         if (machine == null) {
             return STOPPED;
         }
-        if (standing.outvoted() || divergence.disputed() || conditions.holds(Condition.STATES_DIFFER)) {
+        if (divergence.inDoubt(standing)) {
             return LocalReads.notReady("the state of this member differs from that of other members");
         }
         try {

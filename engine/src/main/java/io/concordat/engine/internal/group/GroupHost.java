@@ -20,6 +20,7 @@ import io.concordat.engine.internal.epoch.EpochLinks;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.idle.IdleGroups;
+import io.concordat.engine.internal.leading.Tenures;
 import io.concordat.engine.internal.peers.PeerTraffic;
 import io.concordat.engine.internal.replica.CatchUpServer;
 import io.concordat.engine.internal.replica.Replica;
@@ -354,12 +355,22 @@ public final class GroupHost {
         }
     }
 
+    /** See {@link Tenures}. Closing the result withdraws the claim. */
+    public AutoCloseable claim(Tenures.Claim claim) {
+        parts.loop.execute(() -> {
+            parts.tenures.add(claim);
+            current.ifPresent(replica -> replica.post(() -> {}));
+        });
+        return () -> parts.loop.execute(() -> parts.tenures.remove(claim));
+    }
+
     /** Stops permanently and answers what is pending; {@code then} runs on the loop afterwards. */
     public void stop(ErrorCode code, String reason, Runnable then) {
         stopped = true;
         peers.stop();
         parts.snapshots.store.checkpoints().stop();
         parts.localReads.stop("this member has stopped: " + reason);
+        parts.loop.execute(parts.tenures::stop);
         Replica replica = current.get();
         if (replica == null) {
             parts.loop.execute(then);

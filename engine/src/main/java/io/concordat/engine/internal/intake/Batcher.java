@@ -53,6 +53,7 @@ public final class Batcher {
     private Loop.@Nullable Timer wakeUp;
     private long wakesAt;
     private long lastProposal;
+    private long lastAccepted;
     private boolean refusesWrites;
     private Effect.Intake intake = Effect.Intake.OPEN;
 
@@ -223,6 +224,7 @@ public final class Batcher {
 
     public void accepted(Effect.Accepted accepted) {
         proposed.remove(accepted.proposalId());
+        lastAccepted = accepted.index();
         pace.accepted(accepted.index());
         queueing.accepted(replica.now(), accepted.index());
         deadlines.accepted(accepted.proposalId(), accepted.index());
@@ -310,10 +312,19 @@ public final class Batcher {
 
     /** A leader proposes one more batch, with which the others learn at once that the last one is committed. */
     public void spreadCommit() {
-        if (leads() && !context.everyMember() && intake.taken()) {
+        if (!context.everyMember()) {
+            proposeEmpty();
+        }
+    }
+
+    /** Returns the index of the new entry; 0 if this replica cannot propose now. Not within a step. */
+    public long proposeEmpty() {
+        lastAccepted = 0;
+        if (leads() && intake.taken() && protocol.proposable()) {
             progress.proposed(replica.step(
                     new Event.Proposed(++lastProposal, context.clock().wallMillis(), List.of())));
         }
+        return lastAccepted;
     }
 
     /** As {@link #stop}. Sessions that wait only for events must ask again too, because their routes end here. */

@@ -75,6 +75,7 @@ public final class Replica extends ReplicaLoop {
     private final Admission clients;
     private final StatusReporter reporter;
     private final Readiness readiness;
+    private final LeaderWork leaderWork;
     private final Quiescence quiescence;
     private final Ticker ticker;
     private final EffectRunner runner;
@@ -159,6 +160,7 @@ public final class Replica extends ReplicaLoop {
                         progress, snapshots, gate, applier, reads, batcher, admin, ticker, peers, traffic),
                 this::roleChanged);
         this.readiness = new Readiness(context.conditions(), context.boundary().index() + 1);
+        this.leaderWork = new LeaderWork(context, protocol, applier, batcher, readiness);
         refreshStatus();
     }
 
@@ -328,8 +330,10 @@ public final class Replica extends ReplicaLoop {
         gate.release();
         context.frames().leftFor(epoch);
         requests.leave();
-        applier.apply(
-                tail.stream().filter(entry -> entry.index() > handed().index()).toList());
+        List<LogEntry> fetched =
+                tail.stream().filter(entry -> entry.index() > handed().index()).toList();
+        leaderWork.leave(role.term(), fetched, keepsState);
+        applier.apply(fetched);
         applier.leave(keepsState, then);
     }
 
@@ -371,7 +375,9 @@ public final class Replica extends ReplicaLoop {
     }
 
     private boolean isAskedFor() {
-        return backpressure.held() != 0 || !admin.isEmpty();
+        return backpressure.held() != 0
+                || !admin.isEmpty()
+                || context.parts().tenures.hasWork();
     }
 
     private boolean unoccupied() {
@@ -432,6 +438,7 @@ public final class Replica extends ReplicaLoop {
     /** Batches and read rounds grow with the load. */
     @Override
     public void afterInputs() {
+        leaderWork.afterInputs(role.term());
         batcher.next(now);
         Long round = reads.nextRound(now);
         while (round != null) {

@@ -4,6 +4,7 @@ import io.concordat.api.Changes;
 import io.concordat.api.Condition;
 import io.concordat.api.Group;
 import io.concordat.api.GroupStatus;
+import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
 import io.concordat.change.Configuration;
 import io.concordat.client.ClientException;
@@ -164,6 +165,11 @@ public final class FormingNode implements Node, StartingNode {
     @Override
     public AutoCloseable onStatusChange(String group, Consumer<GroupStatus> listener) {
         return await().onStatusChange(group, listener);
+    }
+
+    @Override
+    public AutoCloseable whileLeading(String group, LeaderTask task) {
+        return await().whileLeading(group, task);
     }
 
     @Override

@@ -142,6 +142,6 @@ final class LocalMember extends HostedNode {
 
     @Override
     public void close() {
-        shutdown.close(clients, epochs, host, setup.runtime(), callbacks::shutdown);
+        shutdown.close(jobs, clients, epochs, host, setup.runtime(), callbacks::shutdown);
     }
 }

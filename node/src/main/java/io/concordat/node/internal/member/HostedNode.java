@@ -4,6 +4,7 @@ import io.concordat.api.Changes;
 import io.concordat.api.Condition;
 import io.concordat.api.Group;
 import io.concordat.api.GroupStatus;
+import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
@@ -37,6 +38,10 @@ public abstract class HostedNode implements Node, MemberIdentity {
     public final HostSetup setup;
     public final ReplicaHost host;
     public final MeterBindings meters;
+
+    /** Close them first, while they can still use the node. */
+    protected final LeaderJobs jobs;
+
     private final ConfigurationListeners listeners = new ConfigurationListeners(this::configuration);
     private final @Nullable Configuration fixed;
     private final NodeKeys keys;
@@ -56,10 +61,12 @@ public abstract class HostedNode implements Node, MemberIdentity {
         this.setup = epochs.setup(epochs.newest());
         this.host = changes ? ReplicaHost.start(setup, epochs) : ReplicaHost.start(setup);
         this.meters = new MeterBindings(setup, host, epochs.gauges());
+        this.jobs = new LeaderJobs(host, () -> configuration().groups());
     }
 
     /** Call it after an epoch was learned or entered. */
     protected void followEpoch() {
+        jobs.followGroups();
         listeners.changed();
     }
 
@@ -145,6 +152,13 @@ public abstract class HostedNode implements Node, MemberIdentity {
     @Override
     public AutoCloseable onStatusChange(String group, Consumer<GroupStatus> listener) {
         return host.onStatusChange(number(group), listener);
+    }
+
+    @Override
+    public AutoCloseable whileLeading(String group, LeaderTask task) {
+        Objects.requireNonNull(task, "task");
+        int number = number(group);
+        return jobs.add(each -> each.id() == number, name -> task);
     }
 
     @Override

@@ -241,6 +241,11 @@ public final class SimulatedNode {
         }
     }
 
+    /** What the node's program can call. Empty while it is down. */
+    public Optional<ReplicaHost> host() {
+        return Optional.ofNullable(up() ? host : null);
+    }
+
     /** A handshake has brought these certificates. */
     void learn(EpochUpdate update) {
         ReplicaHost running = host;

@@ -3,6 +3,7 @@ package io.concordat.simulation.internal.faults;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.simulation.internal.clients.SimulatedClient;
+import io.concordat.simulation.internal.clients.SimulatedLeaderTasks;
 import io.concordat.simulation.internal.clients.SimulatedServiceClient;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
@@ -86,6 +87,10 @@ public final class Healing {
                 "changes-arrive",
                 () -> clients.stream().allMatch(client -> client.listenedThrough() >= newest),
                 () -> "a listener has not got the changes up to " + newest + "; " + describe());
+    }
+
+    public void awaitTasks(SimulatedLeaderTasks tasks) {
+        await("task-at-the-leader", () -> tasks.runAtLeaders(group), () -> "a leader runs no task; " + describe());
     }
 
     /** The cluster still accepts a change, and all members and clients follow it. */

@@ -24,6 +24,7 @@ public final class Invariants {
     public final StateInvariants states;
     public final MachineInvariants machine;
     public final ProgressInvariants progress;
+    public final LeaderTaskInvariants leaderTasks;
     /** Indexes continue over epochs, so all epochs share the state roots. */
     private final TreeMap<Long, Bytes> roots = new TreeMap<>();
 
@@ -40,6 +41,7 @@ public final class Invariants {
         rates = new RateAdmissions(checks, now);
         states = new StateInvariants(checks);
         progress = new ProgressInvariants(checks);
+        leaderTasks = new LeaderTaskInvariants(checks, clients);
     }
 
     /** Leaders, quorums and promises count per epoch. Its log begins after {@code boundary}. */

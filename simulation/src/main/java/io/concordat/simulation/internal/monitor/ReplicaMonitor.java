@@ -300,6 +300,7 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         }
         if (elected) {
             replication().leads(node, term);
+            invariants.leaderTasks.elected(node, epoch, term);
             if (replication().logsPrecedeCommitment()) {
                 replication().elected(node, term, log);
             }
@@ -549,6 +550,11 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         @Override
         public int servingLeader() {
             return inner.servingLeader();
+        }
+
+        @Override
+        public long leadsFrom() {
+            return inner.leadsFrom();
         }
 
         @Override

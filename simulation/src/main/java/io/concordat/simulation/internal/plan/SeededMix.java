@@ -49,9 +49,10 @@ public final class SeededMix {
             plan.listeners |= plan.load == null && random.chance(0.3);
             plan.staleReads |= plan.load == null && random.chance(0.3);
         }
+        plan.leaderTasks |= plan.load == null && random.chance(0.4);
         plan.mix += "limiter=" + plan.limiter + " invalidChanges=" + plan.invalidChanges + " oneElectionTurn="
                 + plan.oneElectionTurn + " lateRollbacks=" + plan.lateRollbacks + " listeners=" + plan.listeners
-                + " staleReads=" + plan.staleReads + " "
+                + " staleReads=" + plan.staleReads + " leaderTasks=" + plan.leaderTasks + " "
                 + settings;
         settings.putAll(plan.settings.values());
         plan.settings = Settings.of(settings);

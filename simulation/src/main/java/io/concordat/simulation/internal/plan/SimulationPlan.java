@@ -83,6 +83,9 @@ public final class SimulationPlan implements Cloneable {
     /** After each reply, some member answers a stale read at the position of that client. */
     public boolean staleReads;
 
+    /** The program of each member has a task that runs while it leads. */
+    public boolean leaderTasks;
+
     public boolean invalidChanges;
     public boolean lateRollbacks;
 

@@ -1,0 +1,14 @@
+package io.concordat.api;
+
+/** Work that only the leader of a group does: see {@link Node#whileLeading}. */
+@FunctionalInterface
+public interface LeaderTask {
+    /**
+     * Runs on a thread of its own, which is interrupted when this member no longer leads. It should then return or
+     * throw soon.
+     *
+     * @param fence greater than the fence of every earlier leader of the group, and of every earlier run of this task.
+     *     Pass it to whatever the task writes to, which should refuse a fence below the greatest it has seen
+     */
+    void run(long fence) throws Exception;
+}

@@ -1,0 +1,119 @@
+package io.concordat.node.internal.member;
+
+import io.concordat.api.LeaderTask;
+import io.concordat.change.GroupDefinition;
+import io.concordat.engine.ReplicaHost;
+import io.concordat.runtime.internal.Uninterruptibly;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The tasks that a program has given to its node, with a {@link LeaderJob} for each of their groups. Thread-safe. */
+public final class LeaderJobs implements AutoCloseable {
+    /** How long a close waits for all its tasks together. */
+    private static final Duration CLOSING = Duration.ofSeconds(5);
+
+    private final ReplicaHost host;
+    private final Supplier<List<GroupDefinition>> groups;
+
+    // Guarded by this.
+    private final List<Order> orders = new ArrayList<>();
+    private boolean closed;
+
+    /** One call of the program. */
+    private static final class Order {
+        final Predicate<GroupDefinition> concerns;
+        final Function<String, LeaderTask> tasks;
+        final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
+        /** By the numbers of their groups, because a name may be used again. */
+        final Map<Integer, LeaderJob> jobs = new TreeMap<>();
+
+        Order(Predicate<GroupDefinition> concerns, Function<String, LeaderTask> tasks) {
+            this.concerns = concerns;
+            this.tasks = tasks;
+        }
+    }
+
+    LeaderJobs(ReplicaHost host, Supplier<List<GroupDefinition>> groups) {
+        this.host = host;
+        this.groups = groups;
+    }
+
+    /** {@code tasks} is the program's code, so it is called on the thread of each run. */
+    synchronized AutoCloseable add(Predicate<GroupDefinition> concerns, Function<String, LeaderTask> tasks) {
+        if (closed) {
+            throw new IllegalStateException("the node is closed");
+        }
+        Order order = new Order(concerns, tasks);
+        orders.add(order);
+        followGroups();
+        return () -> end(List.of(order));
+    }
+
+    /** Call it when groups may have come or gone. */
+    synchronized void followGroups() {
+        if (orders.isEmpty()) {
+            return;
+        }
+        List<GroupDefinition> present = groups.get();
+        Set<Integer> numbers = present.stream().map(GroupDefinition::id).collect(Collectors.toSet());
+        for (Order order : orders) {
+            List.copyOf(order.jobs.keySet()).stream()
+                    .filter(number -> !numbers.contains(number))
+                    .map(order.jobs::remove)
+                    .forEach(LeaderJob::stop);
+            present.stream()
+                    .filter(order.concerns)
+                    .forEach(group -> order.jobs.computeIfAbsent(group.id(), number -> start(order, group)));
+        }
+    }
+
+    private LeaderJob start(Order order, GroupDefinition group) {
+        LeaderJob job = new LeaderJob(
+                group.name(),
+                fence -> order.tasks.apply(group.name()).run(fence),
+                order.loader,
+                (began, ended) -> host.claimLeadership(group.id(), began, ended),
+                LeaderJobs::later);
+        job.start();
+        return job;
+    }
+
+    private static void later(Duration delay, Runnable task) {
+        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(task);
+    }
+
+    private void end(List<Order> ending) {
+        List<LeaderJob> jobs = new ArrayList<>();
+        synchronized (this) {
+            orders.removeAll(ending);
+            ending.forEach(order -> jobs.addAll(order.jobs.values()));
+        }
+        jobs.forEach(LeaderJob::stop);
+        long deadline = System.nanoTime() + CLOSING.toNanos();
+        jobs.forEach(job -> Uninterruptibly.await(CLOSING, (time, unit) -> job.awaitEnd(deadline)));
+    }
+
+    /** Before the node hands its groups over, so that the tasks of the next leaders do not overlap with these. */
+    @Override
+    public void close() {
+        List<Order> all;
+        synchronized (this) {
+            closed = true;
+            all = List.copyOf(orders);
+        }
+        end(all);
+    }
+}

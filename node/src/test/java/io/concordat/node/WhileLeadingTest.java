@@ -1,0 +1,69 @@
+package io.concordat.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.api.LeaderTask;
+import io.concordat.api.Node;
+import io.concordat.bytes.Bytes;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("slow")
+@Timeout(90)
+class WhileLeadingTest {
+    private final BlockingQueue<Run> runs = new LinkedBlockingQueue<>();
+
+    /** {@code count}: the commands that its member had executed when it began. */
+    private record Run(int node, long fence, String count, CountDownLatch ended) {}
+
+    private LeaderTask task(Node node, String group) {
+        return fence -> {
+            Bytes count =
+                    node.group(group).queryStale(Bytes.utf8("count"), 0).get().orThrow();
+            Run run = new Run(node.id(), fence, count.toUtf8(), new CountDownLatch(1));
+            runs.add(run);
+            try {
+                new CountDownLatch(1).await();
+            } finally {
+                run.ended().countDown();
+            }
+        };
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aTaskOutlastsAChangeAndMovesToTheNextLeaderWithAllCommands(String protocol) throws Exception {
+        TestCluster.Builder builder = protocol.equals("raft") ? TestCluster.raft(3) : TestCluster.pbft(4);
+        try (TestCluster cluster = builder.host("tally", Tally::new).start()) {
+            cluster.group("tally").submit(Bytes.utf8("first")).get().orThrow();
+            for (int member : cluster.members()) {
+                cluster.node(member).whileLeading("tally", task(cluster.node(member), "tally"));
+            }
+            Run first = runs.take();
+            assertThat(first.count()).isEqualTo("1");
+
+            cluster.set("snapshot.every-commands", "5000");
+            cluster.group("tally").submit(Bytes.utf8("second")).get().orThrow();
+            assertThat(first.ended().getCount()).as("it still runs").isOne();
+
+            Node leader = cluster.node(first.node());
+            assertThatThrownBy(() -> leader.whileLeading("talley", fence -> {}))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("tally");
+            cluster.stop(first.node());
+            assertThat(first.ended().getCount()).as("the close has waited").isZero();
+            assertThatThrownBy(() -> leader.whileLeading("tally", fence -> {})).hasMessage("the node is closed");
+
+            Run second = runs.take();
+            assertThat(second.node()).isNotEqualTo(first.node());
+            assertThat(second.fence()).isGreaterThan(first.fence());
+            assertThat(second.count()).isEqualTo("2");
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.concordat.node.internal.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.api.LeaderTask;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(30)
+class LeaderJobTest {
+    private record Claim(LongConsumer began, Runnable ended) {}
+
+    private record Timer(Duration delay, Runnable task) {}
+
+    private final BlockingQueue<Claim> claims = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Timer> timers = new LinkedBlockingQueue<>();
+
+    private LeaderJob start(LeaderTask task) {
+        LeaderJob job = new LeaderJob(
+                "ledger",
+                task,
+                null,
+                (began, ended) -> {
+                    claims.add(new Claim(began, ended));
+                    return () -> {};
+                },
+                (delay, due) -> timers.add(new Timer(delay, due)));
+        job.start();
+        return job;
+    }
+
+    private static void awaitEnd(LeaderJob job) throws InterruptedException {
+        assertThat(job.awaitEnd(System.nanoTime() + Duration.ofSeconds(30).toNanos()))
+                .isTrue();
+    }
+
+    @Test
+    void aTaskThatReturnsRunsAgainOnlyInTheNextTenure() throws Exception {
+        BlockingQueue<Long> fences = new LinkedBlockingQueue<>();
+        LeaderJob job = start(fences::add);
+        Claim first = claims.take();
+        first.began().accept(7);
+        awaitEnd(job);
+        assertThat(claims).isEmpty();
+        assertThat(timers).isEmpty();
+
+        first.ended().run();
+        claims.take().began().accept(9);
+        awaitEnd(job);
+        assertThat(fences).containsExactly(7L, 9L);
+    }
+
+    @Test
+    void aTaskThatThrowsRunsAgainAfterPausesThatGrowToABound() throws Exception {
+        start(fence -> {
+            throw new AssertionError("intended");
+        });
+        for (long seconds : new long[] {1, 2, 4, 8, 16, 32, 32}) {
+            claims.take().began().accept(seconds);
+            Timer retry = timers.take();
+            assertThat(retry.delay()).hasSeconds(seconds);
+            assertThat(claims).isEmpty();
+            retry.task().run();
+        }
+    }
+
+    @Test
+    void aTaskThatSwallowsItsInterruptGetsAnotherAndDoesNotRunTwice() throws Exception {
+        Semaphore interrupts = new Semaphore(0);
+        start(fence -> {
+            for (int i = 0; i < 2; i++) {
+                try {
+                    new CountDownLatch(1).await();
+                } catch (InterruptedException e) {
+                    interrupts.release();
+                }
+            }
+        });
+        Claim first = claims.take();
+        first.began().accept(7);
+        first.ended().run();
+        interrupts.acquire();
+        assertThat(claims).isEmpty();
+
+        timers.take().task().run();
+        assertThat(claims.take()).isNotEqualTo(first);
+    }
+
+    @Test
+    void aTaskMayEndItsOwnJobAndIsNotInterruptedForThat() throws Exception {
+        CompletableFuture<LeaderJob> own = new CompletableFuture<>();
+        CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+        own.complete(start(fence -> {
+            own.get().stop();
+            awaitEnd(own.get());
+            interrupted.complete(Thread.interrupted());
+        }));
+        claims.take().began().accept(7);
+        assertThat(interrupted.get()).isFalse();
+        awaitEnd(own.get());
+        assertThat(claims).isEmpty();
+    }
+
+    @Test
+    void aTenureThatBeginsAfterTheStopStartsNothing() throws Exception {
+        BlockingQueue<Long> fences = new LinkedBlockingQueue<>();
+        LeaderJob job = start(fences::add);
+        job.stop();
+        claims.take().began().accept(7);
+        awaitEnd(job);
+        assertThat(fences).isEmpty();
+    }
+}
