@@ -34,6 +34,11 @@ public final class ClientGroup implements Group {
     public interface OwnMember {
         /** As {@link Group#queryStale}. */
         CompletableFuture<Outcome> queryStale(Bytes query, long position, long timeoutNanos);
+
+        /** Its number, so that it answers all queries while it is a learner; 0 if it should not. */
+        default int node() {
+            return 0;
+        }
     }
 
     public ClientGroup(String name, ClusterClient client, Duration timeToLive, Duration timeout) {
@@ -78,8 +83,14 @@ public final class ClientGroup implements Group {
 
     @Override
     public ClientGroup readingAt(int node) {
-        if (node != 0 && !client().nodes().contains(node)) {
-            throw new IllegalArgumentException("no node " + node + "; there are " + client().nodes());
+        if (node != 0 && !client.allMembers().contains(node)) {
+            // The client's files may be older than the member.
+            CompletableFuture<Boolean> asked = new CompletableFuture<>();
+            client.core.refresh.before(true, () -> asked.complete(true));
+            Futures.await(asked, timeout);
+            if (!client.allMembers().contains(node)) {
+                throw new IllegalArgumentException("no node " + node + "; there are " + client.allMembers());
+            }
         }
         return new ClientGroup(this, timeout, node, mapping, member);
     }
@@ -116,12 +127,13 @@ public final class ClientGroup implements Group {
 
     @Override
     public Subscription listen(long afterIndex, Changes.Listener listener) {
-        return RemoteFeed.start(client.core, name, afterIndex, listener);
+        return RemoteFeed.start(client.core, name, readsAt, afterIndex, listener);
     }
 
     @Override
     public CompletableFuture<Outcome> query(Bytes query) {
-        return mapped(query, client().query(query, readsAt, timeout));
+        int node = readsAt == 0 && member != null && client.core.isLearner(member.node()) ? member.node() : readsAt;
+        return mapped(query, client().query(query, node, timeout));
     }
 
     @Override
@@ -130,9 +142,12 @@ public final class ClientGroup implements Group {
         if (position < 0) {
             throw new IllegalArgumentException("the position is " + position + "; pass 0 or a result of position()");
         }
-        return member == null
+        if (member != null) {
+            return mapped(query, member.queryStale(query, position, Durations.nanos(timeout)));
+        }
+        return readsAt == 0
                 ? Group.super.queryStale(query, position)
-                : mapped(query, member.queryStale(query, position, Durations.nanos(timeout)));
+                : mapped(query, client.core.queryStale(query, position, readsAt, timeout));
     }
 
     @Override

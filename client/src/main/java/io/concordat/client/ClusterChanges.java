@@ -39,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -110,6 +111,7 @@ public final class ClusterChanges {
         EpochHistory history = client.history();
         return new Poll<StatusReply>(
                         context.loop, Survey.numbers(history.roster().members()))
+                .awaiting(Survey.votersOf(history.roster()))
                 .ask(
                         client.follower()::refresh,
                         seen -> client.history() != history || Survey.isQuorum(history.roster(), seen.keySet()),
@@ -143,7 +145,7 @@ public final class ClusterChanges {
 
     /** Voters and learners, also those that do not answer. Fails only if none does. */
     public CompletableFuture<List<MemberProgress>> members(Duration timeout) {
-        return within(timeout, () -> answered(patience(timeout), context.deadline(timeout))
+        return within(timeout, () -> answered(patience(timeout), context.deadline(timeout), node -> true)
                 .thenApply(survey ->
                         survey.roster().members().stream().map(survey::progress).toList()));
     }
@@ -154,10 +156,14 @@ public final class ClusterChanges {
     }
 
     private CompletableFuture<Survey> answered(long graceNanos, long deadline) {
+        return answered(graceNanos, deadline, node -> false);
+    }
+
+    private CompletableFuture<Survey> answered(long graceNanos, long deadline, IntPredicate learners) {
         long began = context.now();
-        return Survey.take(client, graceNanos).thenCompose(survey -> {
+        return Survey.take(client, graceNanos, learners).thenCompose(survey -> {
             if (survey.reports().size() < survey.roster().oneCorrect() && mayBeSlow(began, deadline)) {
-                return paused().thenCompose(over -> answered(graceNanos, deadline));
+                return paused().thenCompose(over -> answered(graceNanos, deadline, learners));
             }
             if (survey.roster().members().stream().map(survey::progress).noneMatch(MemberProgress::reachable)) {
                 throw survey.tooFewReports();

@@ -114,8 +114,8 @@ public final class ClusterClient implements AutoCloseable {
 
     /**
      * Reads linearizably at {@code node}. A follower asks the leader for the commit index and answers from its own
-     * state. With {@code node} 0, under PBFT, and for a node that no longer votes, this is {@link #query(Bytes,
-     * Duration)}.
+     * state. So does a learner, under both protocols: see {@link io.concordat.api.Group#readingAt}. With {@code node}
+     * 0, a voter of PBFT or a removed node, this is {@link #query(Bytes, Duration)}.
      */
     public CompletableFuture<Outcome> query(Bytes query, int node, Duration timeout) {
         return core.query(query, node, timeout);

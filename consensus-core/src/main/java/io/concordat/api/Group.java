@@ -23,8 +23,14 @@ public interface Group {
     Group within(Duration timeout);
 
     /**
-     * The same group, with queries answered by {@code node}, 0 for the leader. Followers also read linearizably. No
-     * effect under PBFT, where a query needs several replicas.
+     * The same group, with queries answered by {@code node}, which stay linearizable. With 0 the leader answers, or the
+     * program's own member if that is a learner.
+     *
+     * <p>A learner serves as a read replica, under both protocols. It also feeds {@link #listen}, and answers a remote
+     * client's {@link #queryStale}. The voters answer the queries that it cannot. Under PBFT the caller trusts that one
+     * learner, while naming a voter has no effect.
+     *
+     * @throws IllegalArgumentException if there is no such member. The client first asks the cluster, which blocks
      */
     Group readingAt(int node);
 
@@ -69,7 +75,8 @@ public interface Group {
      * stopped or was removed, or has found that its state differs from that of others.
      *
      * @param position a {@link #position} of this group from any process, or the index of a change; 0 for any state
-     * @throws UnsupportedOperationException in a remote client, which has no member
+     * @throws UnsupportedOperationException in a remote client, which has no member. With {@link #readingAt}, it asks
+     *     that learner instead, and reads linearizably if the learner cannot answer
      */
     default CompletableFuture<Outcome> queryStale(Bytes query, long position) {
         throw new UnsupportedOperationException("this view of the group " + name()

@@ -435,11 +435,17 @@ public final class TestCluster implements AutoCloseable {
 
     /** Adds a member with an empty disk, and makes it a voter when it has caught up. Returns its number. */
     public int addMember() {
+        int learner = addLearner();
+        inForce(clients.changes().promote(learner, CHANGE));
+        return learner;
+    }
+
+    /** Adds a member with an empty disk that does not vote, such as a read replica. Returns its number at once. */
+    public int addLearner() {
         Ed25519Key key = Ed25519Key.generate(new SecureRandom());
         ClusterMember learner =
                 await(clients.changes().addLearner(key.publicKey(), new MemberAddress("", 0, 0), "", CHANGE));
         startNew(learner.node(), key);
-        inForce(clients.changes().promote(learner.node(), CHANGE));
         return learner.node();
     }
 

@@ -142,6 +142,9 @@ public final class ConfigKeys {
             ConfigKey.of(NODE, TEXT, "form.cluster-id", "")
                     .means("The id from cluster.toml. With this setting, an empty node joins only that cluster,"
                             + " and never forms a new one."),
+            ConfigKey.of(NODE, FLAG, "form.learner", "false")
+                    .means("Whether a node that joins with the peers and the secret stays a learner, to serve as a"
+                            + " read replica."),
             ConfigKey.of(NODE, DURATION, "form.timeout", "120s", "1ms to 86400s")
                     .means("How long a call of an embedding program waits for the node to form or join a"
                             + " cluster."));

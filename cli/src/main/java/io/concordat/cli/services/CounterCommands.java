@@ -42,7 +42,7 @@ public final class CounterCommands {
                             names = "--from",
                             paramLabel = "NODE",
                             description = "Let the node with this number or name answer, even if it is not the"
-                                    + " leader. The read is still linearizable.")
+                                    + " leader. It may be a read replica. The read is still linearizable.")
                     @Nullable
                     String from,
             @Mixin ClientOptions target,

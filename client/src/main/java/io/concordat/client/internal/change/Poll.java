@@ -11,23 +11,31 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /** One question to several nodes, which does not wait long for the silent ones. Confined to the client's loop. */
 public final class Poll<T> {
     public final SortedMap<Integer, T> answers = new TreeMap<>();
-    /** Of all asked nodes without an answer. */
+    /** Of all awaited nodes without an answer, and of others that have failed. */
     final SortedMap<Integer, ClientException> failures = new TreeMap<>();
 
     private final Loop loop;
     private final Collection<Integer> nodes;
     private final CompletableFuture<Poll<T>> done = new CompletableFuture<>();
     private final List<CompletableFuture<T>> asked = new ArrayList<>();
+    private IntPredicate awaited = node -> true;
     private boolean ending;
 
     public Poll(Loop loop, Collection<Integer> nodes) {
         this.loop = loop;
         this.nodes = List.copyOf(nodes);
+    }
+
+    /** The other nodes get no grace, and their silence is no failure. Call it before {@link #ask}. */
+    public Poll<T> awaiting(IntPredicate needed) {
+        awaited = needed;
+        return this;
     }
 
     /**
@@ -49,7 +57,7 @@ public final class Poll<T> {
                 } else {
                     failures.put(node, RequestFailures.of(failure));
                 }
-                if (answers.size() + failures.size() == nodes.size()) {
+                if (answers.size() + failures.size() == nodes.size() || (silent().isEmpty() && enough.test(answers))) {
                     end();
                 } else if (!ending && enough.test(answers)) {
                     ending = true;
@@ -63,12 +71,14 @@ public final class Poll<T> {
         return done;
     }
 
+    private List<Integer> silent() {
+        return nodes.stream()
+                .filter(node -> awaited.test(node) && !answers.containsKey(node) && !failures.containsKey(node))
+                .toList();
+    }
+
     private void end() {
-        for (int node : nodes) {
-            if (!answers.containsKey(node)) {
-                failures.putIfAbsent(node, new ClientException(ErrorCode.TIMEOUT, "no answer in time"));
-            }
-        }
+        silent().forEach(node -> failures.put(node, new ClientException(ErrorCode.TIMEOUT, "no answer in time")));
         if (done.complete(this)) {
             asked.forEach(answer -> answer.cancel(false));
         }

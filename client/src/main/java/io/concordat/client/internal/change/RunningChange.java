@@ -73,6 +73,9 @@ public final class RunningChange {
     /** Each may still be decided, although its command has failed or has not been answered. */
     private final List<Configuration> submitted = new ArrayList<>();
 
+    /** The learners that this change promotes or alters. No other learner can delay or refuse it. */
+    private final Set<Integer> concerned = new TreeSet<>();
+
     private long grace = FIRST_GRACE_NANOS;
     private long settling = SETTLING_PAUSE_NANOS;
     private long unreachableSince = Long.MAX_VALUE;
@@ -139,7 +142,7 @@ public final class RunningChange {
         if (!result.isDone()) {
             // In epoch 0 a slow member may be one of an old release, which must not be overlooked.
             long wait = client.epoch() == 0 ? Math.max(grace, 3 * FIRST_GRACE_NANOS) : grace;
-            then(Survey.take(client, wait), this::plan);
+            then(Survey.take(client, wait, concerned::contains), this::plan);
         }
     }
 
@@ -183,11 +186,22 @@ public final class RunningChange {
             return;
         }
         check(present, next, survey);
+        if (concerned.addAll(alteredLearners(present.roster(), next.roster()))) {
+            round();
+            return;
+        }
         long expires = survey.reached(NodeReport::clusterNanos) + VALID_NANOS;
         Proposal proposal = new Proposal(next, expires, ChangeRules.needsAllVoters(present, next));
         if (!lacks(survey, proposal, survey.reports().keySet(), survey.failures())) {
             prepare(survey, present, proposal);
         }
+    }
+
+    private static List<Integer> alteredLearners(Roster present, Roster next) {
+        return Survey.numbers(present.members().stream()
+                .filter(was ->
+                        !was.voter() && !next.member(was.node()).orElse(was).equals(was))
+                .toList());
     }
 
     private void check(Configuration present, Configuration next, Survey survey) {
@@ -261,7 +275,7 @@ public final class RunningChange {
             if (failure == null) {
                 tickedAt = began;
                 // Members that were silent a moment ago are not awaited again.
-                then(survey.again(client, grace), this::plan);
+                then(survey.again(client, grace, concerned::contains), this::plan);
             } else if (RequestFailures.isFinal(failure)) {
                 fail(failure);
             } else {
@@ -291,8 +305,11 @@ public final class RunningChange {
 
     private void collect(Survey survey, Proposal proposal) {
         Bytes question = proposal.encode(new ByteWriter(4_096)).toBytes();
-        CompletableFuture<Poll<Ready>> asked = new Poll<Ready>(
-                        context.loop, survey.reports().keySet())
+        List<Integer> needed = survey.reports().keySet().stream()
+                .filter(node ->
+                        concerned.contains(node) || survey.roster().voter(node).isPresent())
+                .toList();
+        CompletableFuture<Poll<Ready>> asked = new Poll<Ready>(context.loop, needed)
                 .ask(
                         node -> client.operation(node, NodeOperations.READY, question)
                                 .thenApply(answer -> ready(node, answer, survey, proposal)),
@@ -456,6 +473,7 @@ public final class RunningChange {
         settling = Math.min(
                 settling + SETTLING_PAUSE_NANOS, context.setup.timeouts().attempt());
         CompletableFuture<Poll<NodeReport>> asked = new Poll<NodeReport>(context.loop, Survey.numbers(roster.members()))
+                .awaiting(Survey.votersOf(roster).or(concerned::contains))
                 .ask(
                         node -> Survey.report(client, node),
                         reports -> client.history() != history || Survey.isQuorum(roster, reports.keySet()),

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -36,26 +37,32 @@ import org.jspecify.annotations.Nullable;
  */
 public record Survey(
         EpochHistory history, SortedMap<Integer, NodeReport> reports, SortedMap<Integer, ClientException> failures) {
-    /** Asks all members, and again if they prove a later epoch. Runs and completes on the loop. */
-    public static CompletableFuture<Survey> take(ClientCore client, long graceNanos) {
+    /**
+     * Asks all members, and again if they prove a later epoch. Runs and completes on the loop.
+     *
+     * @param learners those that are awaited like voters
+     */
+    public static CompletableFuture<Survey> take(ClientCore client, long graceNanos, IntPredicate learners) {
         EpochHistory history = client.history();
         return new Survey(history, new TreeMap<>(), new TreeMap<>())
-                .ask(client, numbers(history.roster().members()), graceNanos);
+                .ask(client, numbers(history.roster().members()), graceNanos, learners);
     }
 
     /** New reports of those members that have given one. */
-    CompletableFuture<Survey> again(ClientCore client, long graceNanos) {
-        return ask(client, reports.keySet(), graceNanos);
+    CompletableFuture<Survey> again(ClientCore client, long graceNanos, IntPredicate learners) {
+        return ask(client, reports.keySet(), graceNanos, learners);
     }
 
-    private CompletableFuture<Survey> ask(ClientCore client, Collection<Integer> nodes, long graceNanos) {
+    private CompletableFuture<Survey> ask(
+            ClientCore client, Collection<Integer> nodes, long graceNanos, IntPredicate learners) {
         Predicate<SortedMap<Integer, NodeReport>> enough =
                 answers -> client.history() != history || isQuorum(roster(), answers.keySet());
         return new Poll<NodeReport>(client.context.loop, nodes)
+                .awaiting(learners.or(votersOf(roster())))
                 .ask(node -> report(client, node), enough, graceNanos)
                 .thenCompose(poll -> {
                     if (client.history() != history) {
-                        return take(client, graceNanos);
+                        return take(client, graceNanos, learners);
                     }
                     SortedMap<Integer, ClientException> all = new TreeMap<>(failures);
                     all.putAll(poll.failures);
@@ -98,6 +105,10 @@ public record Survey(
 
     public static List<Integer> numbers(List<ClusterMember> members) {
         return members.stream().map(ClusterMember::node).toList();
+    }
+
+    public static IntPredicate votersOf(Roster roster) {
+        return node -> roster.voter(node).isPresent();
     }
 
     public static boolean isQuorum(Roster roster, Collection<Integer> nodes) {

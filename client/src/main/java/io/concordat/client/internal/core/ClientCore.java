@@ -24,6 +24,7 @@ import io.concordat.client.internal.link.NodeConnections;
 import io.concordat.client.internal.link.Setups;
 import io.concordat.client.internal.link.WakeUp;
 import io.concordat.client.internal.reads.IdempotentRequests;
+import io.concordat.client.internal.reads.ReplicaReads;
 import io.concordat.client.internal.reads.UnorderedReads;
 import io.concordat.client.internal.routing.EpochFollower;
 import io.concordat.client.internal.routing.Router;
@@ -67,6 +68,7 @@ public final class ClientCore {
     private final SortedMap<Integer, Rejection> rejections = new TreeMap<>();
     private final IdempotentRequests calls;
     private final UnorderedReads reads;
+    private final ReplicaReads replicas;
     private final @Nullable KnownEpochs known;
     private final @Nullable EpochFollower follower;
     private final Runnable stopListening;
@@ -97,6 +99,7 @@ public final class ClientCore {
         this.sessions = new SessionTable(context, router, refresh);
         this.calls = new IdempotentRequests(context, router, connections);
         this.reads = new UnorderedReads(context, router, connections, calls);
+        this.replicas = new ReplicaReads(context, connections, calls);
         this.stopListening =
                 known == null ? () -> {} : known.listen(longer -> context.loop.execute(this::enterNewestEpoch));
     }
@@ -143,6 +146,43 @@ public final class ClientCore {
         return Objects.requireNonNull(follower);
     }
 
+    /** Whether {@code node} is a member without a vote in the newest known epoch. */
+    public boolean isLearner(int node) {
+        return node != 0
+                && epoch() > 0
+                && history()
+                        .roster()
+                        .member(node)
+                        .filter(member -> !member.voter())
+                        .isPresent();
+    }
+
+    /** A {@code node} that is no learner, or cannot answer, leads to a linearizable read, which is never too old. */
+    public CompletableFuture<Outcome> queryStale(Bytes query, long position, int node, Duration timeout) {
+        long by = context.deadline(timeout);
+        return isLearner(node)
+                ? queryAtLearner(
+                        query,
+                        node,
+                        by,
+                        id -> Messages.stale(context.setup.group(), id, query, context.timeoutMillis(by), position))
+                : query(query, node, timeout);
+    }
+
+    private CompletableFuture<Outcome> queryAtLearner(
+            Bytes query, int node, long by, IdempotentRequests.FrameFactory question) {
+        CompletableFuture<Answer> answer = new CallFuture<>();
+        CompletableFuture<Outcome> outcome = outcome(answer);
+        Runnable atVoters = () -> reads.ask(query, readAt(0, query, by), answer);
+        context.loop.executeHereWhenIdle(() -> replicas.ask(node, question, by, answer, atVoters));
+        return outcome;
+    }
+
+    private IdempotentRequests.Request readAt(int node, Bytes query, long by) {
+        return new IdempotentRequests.Request(
+                node, by, id -> router.routing().query(id, query, node, context.timeoutMillis(by)), false);
+    }
+
     public CompletableFuture<Outcome> query(Bytes query, int node, Duration timeout) {
         if (node != 0 && !context.setup.replies().everyMember()) {
             mustKnow(node);
@@ -167,12 +207,16 @@ public final class ClientCore {
                     "a query of " + query.length() + " bytes is too long; limits.bundle-bytes is "
                             + context.setup.limits().bundleBytes()));
         }
-        IdempotentRequests.FrameFactory question =
-                id -> router.routing().query(id, query, node, context.timeoutMillis(by));
+        if (isLearner(node)) {
+            return queryAtLearner(
+                    query,
+                    node,
+                    by,
+                    id -> Messages.query(context.setup.group(), id, query, context.timeoutMillis(by), true));
+        }
         CompletableFuture<Answer> answer = new CallFuture<>();
         CompletableFuture<Outcome> outcome = outcome(answer);
-        context.loop.executeHereWhenIdle(
-                () -> reads.ask(query, new IdempotentRequests.Request(node, by, question, false), answer));
+        context.loop.executeHereWhenIdle(() -> reads.ask(query, readAt(node, query, by), answer));
         return outcome;
     }
 
@@ -250,6 +294,7 @@ public final class ClientCore {
 
     private void endAll(ErrorCode code, String why) {
         sessions.all().forEach(session -> session.end(new Outcome.Refused(code.name(), why)));
+        replicas.passAllOn();
         reads.orderAll();
         calls.close(code, why);
     }
@@ -342,6 +387,8 @@ public final class ClientCore {
                 connection.missedEvents |= answer instanceof Answer.SessionEvents;
             } else if (context.setup.nodes().contains(connection.node())) {
                 answeredByVoter(connection, answer, named == epoch);
+            } else if ((named == epoch ? answer : answer.outdated()) instanceof Answer.QueryAnswer read) {
+                calls.answeredByLearner(connection, read);
             }
         }
 
@@ -424,6 +471,7 @@ public final class ClientCore {
         context.errors.use(context.setup);
         rejections.clear();
         calls.epochBegan();
+        replicas.passAllOn();
         reads.orderAll();
         sessions.all().forEach(SessionCore::epochBegan);
         for (NodeConnection connection : connections.all()) {

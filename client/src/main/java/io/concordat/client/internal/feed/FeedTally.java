@@ -50,6 +50,10 @@ final class FeedTally {
     private int voters;
     private int liars;
     private int quorum;
+
+    /** How many voters must say the same to move the position. */
+    private int witnesses;
+
     private Set<Integer> refusing = Set.of();
     /** Since when a quorum has answered, and too few of it have said the same. */
     private long undecidedSince = NEVER;
@@ -67,6 +71,7 @@ final class FeedTally {
         voters = allVoters;
         liars = mostLiars;
         quorum = FaultModel.of(liars > 0).quorum(voters);
+        witnesses = liars > 0 ? vouchers() : quorum;
         undecidedSince = NEVER;
         reports.clear();
         if (liars > 0) {
@@ -75,14 +80,15 @@ final class FeedTally {
         patientUntil = NEVER;
     }
 
+    /** As {@link #follow}, with one learner as the only source. It is no majority, so its repair is a gap. */
+    void followLearner() {
+        follow(1, 0);
+        witnesses = 2;
+    }
+
     /** So many voters include one that does not lie. */
     int vouchers() {
         return liars + 1;
-    }
-
-    /** How many voters must say the same to move the position. */
-    private int witnesses() {
-        return liars > 0 ? vouchers() : quorum;
     }
 
     /** These voters send no changes however long the listener waits, as those of release 0.3. */
@@ -146,7 +152,7 @@ final class FeedTally {
     private record Step(FeedPosition to, @Nullable FeedPiece piece) {}
 
     private @Nullable Step nextStep(long now) {
-        Step agreed = stepOf(witnesses());
+        Step agreed = stepOf(witnesses);
         if (agreed != null) {
             undecidedSince = NEVER;
             return agreed;

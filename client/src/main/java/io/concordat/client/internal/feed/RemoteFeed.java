@@ -34,6 +34,7 @@ public final class RemoteFeed {
 
     private final ClientCore client;
     private final ClientContext context;
+    private final int preferred;
     private final long afterIndex;
     private final FeedTally tally;
     private final FeedDelivery delivery;
@@ -44,18 +45,21 @@ public final class RemoteFeed {
 
     private long refusedSince = NOT_REFUSED;
 
-    private RemoteFeed(ClientCore client, String group, long afterIndex, Changes.Listener listener) {
+    private RemoteFeed(ClientCore client, String group, int preferred, long afterIndex, Changes.Listener listener) {
         this.client = client;
         this.context = client.context;
+        this.preferred = preferred;
         this.afterIndex = afterIndex;
         this.tally = new FeedTally(afterIndex);
         this.delivery = new FeedDelivery(context, group, listener, this::advance);
         this.wakeUp = new WakeUp(context.loop, context.clock, this::advance);
     }
 
-    /** Any thread. The subscription ends with the client. */
-    public static Subscription start(ClientCore client, String group, long afterIndex, Changes.Listener listener) {
-        RemoteFeed feed = new RemoteFeed(client, group, afterIndex, Objects.requireNonNull(listener, "listener"));
+    /** Any thread. The subscription ends with the client. A {@code preferred} learner is the only source. */
+    public static Subscription start(
+            ClientCore client, String group, int preferred, long afterIndex, Changes.Listener listener) {
+        RemoteFeed feed =
+                new RemoteFeed(client, group, preferred, afterIndex, Objects.requireNonNull(listener, "listener"));
         client.services.add(
                 () -> {
                     feed.delivery.end(null);
@@ -96,8 +100,15 @@ public final class RemoteFeed {
             voters = roster.voters().stream().map(ClusterMember::node).toList();
             byzantine = roster.byzantine();
         }
-        tally.follow(voters.size(), byzantine ? FaultModel.of(true).tolerated(voters.size()) : 0);
-        quorum = FaultModel.of(byzantine).quorum(voters.size());
+        if (client.isLearner(preferred)) {
+            voters = List.of(preferred);
+            tally.followLearner();
+            // What a learner lacks may still be committed.
+            quorum = Integer.MAX_VALUE;
+        } else {
+            tally.follow(voters.size(), byzantine ? FaultModel.of(true).tolerated(voters.size()) : 0);
+            quorum = FaultModel.of(byzantine).quorum(voters.size());
+        }
         sources.forEach(FeedSource::stop);
         sources = voters.stream()
                 .map(node -> new FeedSource(node, client, newest, afterIndex, this::advance))

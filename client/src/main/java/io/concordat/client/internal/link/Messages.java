@@ -31,6 +31,14 @@ public final class Messages {
                 Frame.Kind.QUERY, group, header.setTimeoutMillis(timeoutMillis).setAnywhere(anywhere), query);
     }
 
+    /** A query that a learner may answer from any state at {@code position} or later. */
+    public static Frame stale(int group, long id, Bytes query, int timeoutMillis, long position) {
+        ClientWire.Query.Builder header =
+                ClientWire.Query.newBuilder().setId(id).setTimeoutMillis(timeoutMillis);
+        return frame(
+                Frame.Kind.QUERY, group, header.setAnywhere(true).setStale(true).setPosition(position), query);
+    }
+
     /** A query that each voter answers from its state (PBFT). */
     public static Frame unordered(int group, long id, Bytes query, int timeoutMillis) {
         ClientWire.Query.Builder header = ClientWire.Query.newBuilder().setId(id);

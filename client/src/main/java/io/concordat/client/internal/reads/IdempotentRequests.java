@@ -147,7 +147,7 @@ public final class IdempotentRequests {
 
     /** A read goes to the leader if its node cannot answer it in this epoch. */
     private void route(Call call) {
-        boolean read = call.frame.kind() == Frame.Kind.QUERY;
+        boolean read = call.frame.kind() == Frame.Kind.QUERY && !call.request.own;
         if (read ? !context.setup.nodes().contains(call.node) : call.frame.kind() == Frame.Kind.BUNDLE) {
             call.node = 0;
         }
@@ -219,6 +219,14 @@ public final class IdempotentRequests {
             if (call.node == 0) {
                 wakeUp.by(call.giveUpAt);
             }
+        }
+    }
+
+    /** A learner can end only the requests that were meant for it. */
+    public void answeredByLearner(GroupConnection from, Answer.QueryAnswer answer) {
+        Call call = calls.get(answer.id());
+        if (call != null && call.node == from.node()) {
+            answered(from, answer.id(), answer);
         }
     }
 

@@ -8,6 +8,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.engine.internal.epoch.EpochMessage.AskOffers;
+import io.concordat.engine.internal.epoch.EpochMessage.AskReadIndex;
 import io.concordat.engine.internal.epoch.EpochMessage.Ended;
 import io.concordat.engine.internal.epoch.EpochMessage.Entries;
 import io.concordat.engine.internal.epoch.EpochMessage.Epochs;
@@ -16,6 +17,7 @@ import io.concordat.engine.internal.epoch.EpochMessage.Known;
 import io.concordat.engine.internal.epoch.EpochMessage.LaterOffer;
 import io.concordat.engine.internal.epoch.EpochMessage.Offers;
 import io.concordat.engine.internal.epoch.EpochMessage.ProvedEntry;
+import io.concordat.engine.internal.epoch.EpochMessage.ReadIndex;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
@@ -37,6 +39,8 @@ public final class EpochCodec implements Message.Codec {
                                 body.raw(HandoverCertificate.SIGNATURE_LENGTH).compact());
                     case FETCH_ENTRIES -> new FetchEntries(input.index());
                     case ENTRIES -> entries(input, body, payload);
+                    case ASK_READ_INDEX -> new AskReadIndex(body.u64());
+                    case READ_INDEX -> new ReadIndex(body.u64(), input.index());
                     case ASK_OFFERS -> new AskOffers();
                     case OFFERS -> offers(body);
                     case LATER_OFFER ->

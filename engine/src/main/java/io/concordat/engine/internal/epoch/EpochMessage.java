@@ -107,6 +107,25 @@ public sealed interface EpochMessage extends Message {
         }
     }
 
+    /** A learner asks how far it must execute to answer the reads that wait there. From engine revision 5 on. */
+    record AskReadIndex(long nonce) implements EpochMessage {
+        @Override
+        public Bytes body() {
+            return new ByteWriter(8).u64(nonce).toBytes();
+        }
+    }
+
+    /**
+     * The {@code index} at which the sender would answer a query that had arrived with the question. Its envelope names
+     * the epoch of the sender's protocol, even if the sender already has the certificate of the next one.
+     */
+    record ReadIndex(long nonce, long index) implements EpochMessage {
+        @Override
+        public Bytes body() {
+            return new ByteWriter(8).u64(nonce).toBytes();
+        }
+    }
+
     record AskOffers() implements EpochMessage {}
 
     /** Snapshots that the sender can serve: the base of its epoch and its newest ones. */

@@ -12,7 +12,9 @@ enum EpochMessageKind {
     ENTRIES(EpochMessage.Entries.class, 244, Lane.BULK, true),
     ASK_OFFERS(EpochMessage.AskOffers.class, 245, Lane.CONTROL, false),
     OFFERS(EpochMessage.Offers.class, 246, Lane.CONTROL, true),
-    LATER_OFFER(EpochMessage.LaterOffer.class, 247, Lane.REPLICATION, true);
+    LATER_OFFER(EpochMessage.LaterOffer.class, 247, Lane.REPLICATION, true),
+    ASK_READ_INDEX(EpochMessage.AskReadIndex.class, 248, Lane.CONTROL, false),
+    READ_INDEX(EpochMessage.ReadIndex.class, 249, Lane.CONTROL, true);
 
     private static final EpochMessageKind[] ALL = values();
 

@@ -6,6 +6,7 @@ import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Hash;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.error.ErrorCode;
@@ -33,9 +34,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a node runs in place of a protocol in an epoch in which it does not vote. It copies executed entries from the
  * voters, or a snapshot if they are gone, and promises nothing. Under PBFT each entry needs its commit certificate.
- * A node that was removed copies nothing. Pure, like a protocol.
+ * It answers reads with the help of {@link LearnerReads}. A node that was removed copies nothing. Pure, like a
+ * protocol.
  */
 public final class Learner implements Protocol {
+    /** From this engine revision on, voters name indexes for reads, and send new entries without being asked again. */
+    public static final int READ_REPLICA_REVISION = 5;
+
     private static final long BETWEEN_OFFERS_NANOS = 200_000_000;
 
     private final Roster roster;
@@ -45,6 +50,8 @@ public final class Learner implements Protocol {
     private final ProofRules.ProofContext proofContext;
     private final StepOutput out;
     private final LearnerSources sources;
+    private final LearnerReads reads;
+    private final boolean votersHelp;
     private final SnapshotOffers offers;
     private final int readBytes;
     private final Set<Integer> faulty = new TreeSet<>();
@@ -72,7 +79,9 @@ public final class Learner implements Protocol {
         this.proofs = proofs;
         this.proofContext = new ProofRules.ProofContext(context, start.members(), verifier, start.limits());
         this.out = new StepOutput(List.of(), start.nextIoSeq());
+        this.votersHelp = EpochSettings.decode(start.settings()).revision() >= READ_REPLICA_REVISION;
         this.sources = new LearnerSources(roster);
+        this.reads = new LearnerReads(roster, () -> start.random().nextLong(), out);
         this.offers = new SnapshotOffers(history);
         this.readBytes = start.limits().batchBytes();
         this.tail = start.tail();
@@ -106,6 +115,8 @@ public final class Learner implements Protocol {
             sources.connected(peer.node(), false);
         } else if (event instanceof Event.DiskSpace space) {
             diskFull = space.full();
+        } else if (event instanceof Event.ReadRequested read && member && votersHelp) {
+            reads.requested(read.readId(), now);
         } else {
             out.refuse(event, ErrorCode.USAGE, "this node is not a voter");
         }
@@ -120,6 +131,10 @@ public final class Learner implements Protocol {
         if (!reading && applied == handed && handed < durable) {
             reading = true;
             out.add(new Effect.ReadLog(++readToken, handed + 1, durable, readBytes));
+        }
+        if (reads.settle(tail.index(), now)) {
+            // A follower of Raft learns only later that an entry is committed.
+            sources.hurry(roster.byzantine() ? 0 : group.leader(), now);
         }
         int source = member && !diskFull && done >= written ? sources.next(now) : 0;
         if (source != 0) {
@@ -143,11 +158,15 @@ public final class Learner implements Protocol {
                 append(sender, answer.entries());
             }
             sources.answered(sender, tail.index() > before && answer.index() > tail.index());
+            sources.compared(sender, votersHelp && answer.entries().isEmpty() && answer.index() == tail.index());
             sources.reported(sender, new LearnerSources.Report(answer.term(), answer.leader(), answer.index(), now));
         } else if (message instanceof EpochMessage.Offers offered) {
             sources.answered(sender, false);
+            sources.compared(sender, false);
             offers.put(sender, offered.snapshots());
             install(now);
+        } else if (message instanceof EpochMessage.ReadIndex named) {
+            reads.answered(sender, named);
         }
     }
 
@@ -240,6 +259,11 @@ public final class Learner implements Protocol {
                 catchUpIndex(),
                 "",
                 false);
+    }
+
+    @Override
+    public long idleNanos() {
+        return reads.isEmpty() ? sources.restNanos() : 0;
     }
 
     @Override

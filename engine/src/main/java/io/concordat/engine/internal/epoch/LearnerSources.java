@@ -17,15 +17,28 @@ final class LearnerSources {
 
     private static final long VALID_NANOS = 3_000_000_000L;
 
+    /** In a group without new entries, each voter is asked so often. That keeps its report valid. */
+    private static final long IDLE_ROUND_NANOS = 2_000_000_000L;
+
+    /** Requests for waiting reads keep to half of the rate beyond which a voter drops them. */
+    private static final long HURRY_COST_NANOS = 2_000_000;
+
+    private static final long HURRY_BURST_NANOS = 100_000_000;
+
     private final Roster roster;
     private final List<Integer> voters;
     private final Set<Integer> connected = new TreeSet<>();
     private final TreeMap<Integer, Long> silentSince = new TreeMap<>();
     private final TreeMap<Integer, Report> reports = new TreeMap<>();
+
+    /** The voters that had nothing newer than the learner's log. Each will send its next entries by itself. */
+    private final Set<Integer> level = new TreeSet<>();
+
     private int turn;
     private int asked;
     private long askedAt;
     private boolean hurried = true;
+    private long hurriedUntil = Long.MIN_VALUE; // a monotonic clock may be negative
 
     record Report(long term, int leader, long executed, long at) {
         static final Report NONE = new Report(0, 0, 0, 0);
@@ -42,6 +55,7 @@ final class LearnerSources {
 
     void connected(int node, boolean is) {
         silentSince.remove(node);
+        level.remove(node);
         if (is) {
             connected.add(node);
         } else {
@@ -56,7 +70,7 @@ final class LearnerSources {
             silentSince.put(asked, now);
             asked = 0;
         }
-        if (asked != 0 || (!hurried && now - askedAt < PAUSE_NANOS)) {
+        if (asked != 0 || (!hurried && now - askedAt < Math.max(PAUSE_NANOS, restNanos() / 2))) {
             return 0;
         }
         silentSince.values().removeIf(since -> now - since > 2 * VALID_NANOS);
@@ -77,6 +91,29 @@ final class LearnerSources {
     void answered(int node, boolean more) {
         asked = asked == node ? 0 : asked;
         hurried |= more;
+    }
+
+    /** A read waits for entries, so the next request needs no pause. It goes to {@code voter}, if that is one. */
+    void hurry(int voter, long now) {
+        if (asked == 0 && !hurried && hurriedUntil < now + HURRY_BURST_NANOS) {
+            hurriedUntil = Math.max(hurriedUntil, now) + HURRY_COST_NANOS;
+            hurried = true;
+            turn = voters.contains(voter) ? voters.indexOf(voter) - 1 : turn;
+        }
+    }
+
+    /** Any answer other than "nothing newer" ends the rest. */
+    void compared(int node, boolean isLevel) {
+        if (isLevel) {
+            level.add(node);
+        } else {
+            level.clear();
+        }
+    }
+
+    /** The time between requests while a correct voter will send what is new, else 0. */
+    long restNanos() {
+        return level.size() >= roster.oneCorrect() ? IDLE_ROUND_NANOS / voters.size() : 0;
     }
 
     void reported(int node, Report report) {

@@ -237,6 +237,8 @@ public final class GroupHost {
             parts.firstPeers.received(from, fingerprint);
         } else if (message instanceof EpochMessage.FetchEntries fetch) {
             current.ifPresent(now -> server.fetch(from, fetch.index(), now.served()));
+        } else if (message instanceof EpochMessage.AskReadIndex question) {
+            current.ifPresent(now -> now.nameReadIndex(from, question.nonce()));
         } else if (message instanceof EpochMessage.AskOffers) {
             current.ifPresent(now -> server.askOffers(from, now.served()));
         } else {
@@ -417,6 +419,13 @@ public final class GroupHost {
         @Override
         public void replayed() {
             replayed.complete(null);
+        }
+
+        @Override
+        public void executed() {
+            if (server.owesEntries()) {
+                current.ifPresent(now -> server.sendOwed(now.served()));
+            }
         }
 
         @Override

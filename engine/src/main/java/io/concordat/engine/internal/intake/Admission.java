@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.intake;
 
+import io.concordat.api.Condition;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -7,6 +8,7 @@ import io.concordat.bytes.Protobuf;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.context.Conditions;
 import io.concordat.engine.internal.context.EnrolledKeys;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.SenderGuard;
@@ -59,6 +61,9 @@ public final class Admission {
 
         /** The query holds its share of {@link Backpressure}. */
         void query(PendingReads.Read query);
+
+        /** As {@link #query}, but any state at {@code position} or later may answer. */
+        void staleQuery(PendingReads.Read query, long position);
 
         /** {@code answered} must run once, when the answer is known. */
         void status(ClientConnection from, ClientWire.StatusRequest request, Runnable answered);
@@ -293,18 +298,28 @@ public final class Admission {
             return;
         }
         long deadline = deadline(header.getTimeoutMillis());
-        owner.query(new PendingReads.Read(client, header.getId(), query, deadline, connection.share));
+        PendingReads.Read read = new PendingReads.Read(client, header.getId(), query, deadline, connection.share);
+        if (header.getStale() && !context.votes()) {
+            owner.staleQuery(read, header.getPosition());
+        } else {
+            owner.query(read);
+        }
     }
 
     /**
      * Where every member replies, one answer may be stale, so the client must compare those of a quorum. A query has no
-     * signature, and only TLS proves who asks and who answers.
+     * signature, and only TLS proves who asks and who answers. A client that names a learner has chosen to trust it.
      */
     private boolean answers(ClientWire.Query query, Effect.RoleChanged now) {
+        if (!context.votes()) {
+            // The voters answer sooner than a learner that is not ready.
+            Conditions conditions = context.conditions();
+            boolean current = !conditions.holds(Condition.BEHIND) && !conditions.holds(Condition.NO_QUORUM);
+            boolean sound = !conditions.holds(Condition.REMOVED) && !conditions.holds(Condition.STATES_DIFFER);
+            return query.getAnywhere() && sound && (current || query.getStale());
+        }
         if (context.everyMember()) {
-            return query.getQuorum()
-                    && context.votes()
-                    && context.setup().facts().tls();
+            return query.getQuorum() && context.setup().facts().tls();
         }
         return now.role().leads() || (query.getAnywhere() && now.role() == Role.FOLLOWER && now.leader() != 0);
     }

@@ -10,11 +10,13 @@ import io.concordat.transport.Transport.ClientConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Queries that wait for the protocol to name the index at which they may be answered (Raft thesis, section 6.4). All
- * queries that wait when a round begins share it. Confined to the loop.
+ * queries that wait when a round begins share it, and so do the questions of learners for that index.
+ * Confined to the loop.
  */
 public final class PendingReads {
     /** Open at a time; more would only make each round smaller. */
@@ -22,9 +24,15 @@ public final class PendingReads {
 
     private final ClientFrames frames;
     private final Backpressure backpressure;
-    private final TreeMap<Long, List<Read>> rounds = new TreeMap<>();
+    private final TreeMap<Long, Round> rounds = new TreeMap<>();
     private List<Read> queue = new ArrayList<>();
+
+    /** By learner. Each has one question at most, because the answer to its newest one serves the others too. */
+    private final TreeMap<Integer, LongConsumer> questions = new TreeMap<>();
+
     private long lastRound;
+
+    private record Round(List<Read> queries, List<LongConsumer> questions) {}
 
     /** One query; {@code share} holds its bytes and its slot. */
     public record Read(ClientConnection from, long id, Bytes query, long deadline, ClientShare share) {
@@ -49,20 +57,30 @@ public final class PendingReads {
         queue.add(query);
     }
 
+    /** {@code answer} gets the index, unless the round is refused. */
+    public void addQuestion(int learner, LongConsumer answer) {
+        questions.put(learner, answer);
+    }
+
+    private boolean noneWaits() {
+        return queue.isEmpty() && questions.isEmpty();
+    }
+
     /**
      * Begins a round for all waiting queries and returns its number; null when none waits or enough rounds are open.
      * Queries that waited too long are refused.
      */
     public @Nullable Long nextRound(long now) {
-        if (queue.isEmpty() || rounds.size() >= ROUNDS) {
+        if (noneWaits() || rounds.size() >= ROUNDS) {
             return null;
         }
         expire(now);
-        if (queue.isEmpty()) {
+        if (noneWaits()) {
             return null;
         }
         lastRound++;
-        rounds.put(lastRound, queue);
+        rounds.put(lastRound, new Round(queue, questions.isEmpty() ? List.of() : List.copyOf(questions.values())));
+        questions.clear();
         queue = new ArrayList<>();
         return lastRound;
     }
@@ -75,19 +93,26 @@ public final class PendingReads {
         }
     }
 
-    /** The queries of a confirmed round; empty when it was refused before. */
-    public List<Read> serve(long round) {
-        List<Read> queries = rounds.remove(round);
-        return queries == null ? List.of() : queries;
+    /** Answers the questions of a confirmed round, and returns its queries; none when it was refused before. */
+    public List<Read> serve(long round, long index) {
+        Round served = end(round);
+        served.questions().forEach(question -> question.accept(index));
+        return served.queries();
+    }
+
+    private Round end(long round) {
+        Round ended = rounds.remove(round);
+        return ended == null ? new Round(List.of(), List.of()) : ended;
     }
 
     public void refuse(long round, int leader) {
-        answer(serve(round), new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", leader, true));
+        answer(end(round).queries(), new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", leader, true));
     }
 
     public void refuseAll(ClientFrames.Refusal why) {
         List<Read> all = new ArrayList<>(queue);
-        rounds.values().forEach(all::addAll);
+        rounds.values().forEach(round -> all.addAll(round.queries()));
+        questions.clear();
         queue.clear();
         rounds.clear();
         answer(all, why);

@@ -51,6 +51,9 @@ public final class CatchUpServer {
     private final TreeMap<Integer, Long> busyUntil = new TreeMap<>();
     private final TreeMap<Integer, Need> needs = new TreeMap<>();
 
+    /** The learners that had all entries when they last asked, with their last index. They ask again only later. */
+    private final TreeMap<Integer, Long> owed = new TreeMap<>();
+
     private record Need(long after, long at) {}
 
     /**
@@ -73,8 +76,35 @@ public final class CatchUpServer {
                 .filter(member -> !member.voter())
                 .isPresent()) {
             needs.put(from, new Need(after, parts.node.now()));
+            if (after >= served.executed()) {
+                owed.put(from, after);
+            }
         }
-        if (admits(from) && reading.add(from)) {
+        send(from, after, served);
+    }
+
+    public boolean owesEntries() {
+        return !owed.isEmpty();
+    }
+
+    /** Answers each such learner once more, now that there are entries for it. */
+    public void sendOwed(Served served) {
+        new TreeMap<>(owed).forEach((learner, after) -> {
+            if (after < served.executed()) {
+                owed.remove(learner);
+                send(learner, after, served);
+            }
+        });
+    }
+
+    private void send(int from, long after, Served served) {
+        if (!admits(from)) {
+            return;
+        }
+        if (after >= served.executed()) {
+            parts.peers.send(
+                    from, new EpochMessage.Entries(served.term(), served.executed(), served.leader(), List.of()));
+        } else if (reading.add(from)) {
             parts.node.writer().flush();
             parts.node.readLoop().execute(() -> {
                 EpochMessage answer = entries(after, served);

@@ -20,6 +20,7 @@ import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.wire.ClientWire;
+import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
@@ -106,11 +107,27 @@ final class ClientRequests implements Admission.Owner {
 
     @Override
     public void query(PendingReads.Read query) {
-        replica.postHere(() -> to.reads.add(query), () -> {
-            if (left) {
-                query.answer(context.frames().noAnswer(query.id(), CHANGING));
-            }
-        });
+        replica.postHere(() -> to.reads.add(query), () -> refuseIfLeft(query));
+    }
+
+    /** A linearizable answer covers every position that the group has reached, and its wait has a limit. */
+    @Override
+    public void staleQuery(PendingReads.Read query, long position) {
+        replica.postHere(
+                () -> {
+                    if (position <= to.applier.applied()) {
+                        to.applier.read(position, List.of(query));
+                    } else {
+                        to.reads.add(query);
+                    }
+                },
+                () -> refuseIfLeft(query));
+    }
+
+    private void refuseIfLeft(PendingReads.Read query) {
+        if (left) {
+            query.answer(context.frames().noAnswer(query.id(), CHANGING));
+        }
     }
 
     @Override

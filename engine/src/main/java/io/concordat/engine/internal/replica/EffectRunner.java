@@ -125,7 +125,7 @@ final class EffectRunner implements Effect.Visitor {
 
     @Override
     public void on(Effect.ServeRead read) {
-        List<PendingReads.Read> queries = reads.serve(read.readId());
+        List<PendingReads.Read> queries = reads.serve(read.readId(), read.index());
         if (!queries.isEmpty()) {
             applier.read(read.index(), queries);
         }

@@ -16,6 +16,7 @@ import io.concordat.engine.internal.context.EnrolledKeys;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.idle.Activity;
 import io.concordat.engine.internal.idle.IdleGroups;
 import io.concordat.engine.internal.idle.Quiescence;
@@ -99,6 +100,9 @@ public final class Replica extends ReplicaLoop {
     public interface Listener {
         /** The entries that the log held at the start are executed. */
         void replayed();
+
+        /** Further entries are executed. */
+        void executed();
 
         /** See {@link ReplicaContext#settles}. */
         void settled();
@@ -300,6 +304,16 @@ public final class Replica extends ReplicaLoop {
         exchange.received(sender, epoch, message);
     }
 
+    /** Tells {@code learner} the index for a linearizable read, if this member would answer such a read. */
+    public void nameReadIndex(int learner, long nonce) {
+        post(() -> {
+            if (context.votes() && (context.everyMember() || role.role().leads())) {
+                reads.addQuestion(
+                        learner, index -> peers.send(traffic, learner, new EpochMessage.ReadIndex(nonce, index), 0));
+            }
+        });
+    }
+
     /** See {@link StateExchange#snapshotFor}. */
     public void snapshotFor(int member) {
         exchange.snapshotFor(member);
@@ -494,6 +508,7 @@ public final class Replica extends ReplicaLoop {
                 // First, or the protocol would take a bundle that must be ordered again for a copy of these.
                 step(new Event.Applied(index));
                 batcher.applied(index, nextDeadline, entries);
+                listener.executed();
                 if (!replayed && index >= context.opened().tail().index()) {
                     replayed = true;
                     refreshStatus();

@@ -65,6 +65,13 @@ public record FormingPlan(
             }
         }
         Peer self = self(required(own, FormSettings.SELF, "self", FormSettings.SELF_VARIABLE), founders);
+        if (Settings.of(own).flag(FormSettings.LEARNER, false)
+                && founders.stream().anyMatch(founder -> founder.name().equals(self.name()))) {
+            throw ConfigRefused.usage(
+                    self.name() + " is among the founders, which all vote, but it has " + FormSettings.LEARNER
+                            + "=true",
+                    "a name that is not in the list of peers, as NAME=HOST:PORT");
+        }
         ClusterSecret secret = secret(required(own, FormSettings.SECRET_FILE, "secret", FormSettings.SECRET_VARIABLE));
         String id = own.getOrDefault(FormSettings.CLUSTER_ID, "");
         if (!id.matches("|[0-9a-fA-F]{32}")) {
@@ -108,6 +115,10 @@ public record FormingPlan(
             founders.forEach(self::requireApartFrom);
         }
         return self;
+    }
+
+    boolean staysLearner() {
+        return Settings.of(own).flag(FormSettings.LEARNER, false);
     }
 
     /** For {@code node.toml}. The other keys of the node are given again at each start. */

@@ -19,6 +19,7 @@ import io.concordat.files.HostAddress;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.internal.forming.FormSettings;
 import io.concordat.remote.internal.forming.FormingAnswer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -87,6 +88,11 @@ final class Joining {
         ClusterMember member = Succession.atHome(found.member(), history);
         HostAddress address = new HostAddress(member.host(), member.peerPort());
         String who = "node " + member.node() + " at " + address + " is also called " + member.name();
+        if (member.voter() && plan.staysLearner()) {
+            throw ConfigRefused.usage(
+                    who + ", and it is a voter, which a node with " + FormSettings.LEARNER + "=true cannot replace",
+                    "another name, or `concordat member remove " + member.name() + "` first");
+        }
         if (found.reachable()) {
             silentSince = null;
             throw new ClientException(ErrorCode.NOT_READY, who + ", and it runs. Stop it, or choose another name");

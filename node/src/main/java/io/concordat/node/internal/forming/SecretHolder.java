@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a running node does with the secret. It names its cluster to founders, joiners and clients that prove the
- * secret. If it has joined by itself, it becomes a voter when it has caught up.
+ * secret. If it has joined by itself, it becomes a voter when it has caught up, unless it is to stay a learner.
  */
 public final class SecretHolder implements AutoCloseable {
     static final String REVOKED = "the cluster has revoked this secret, or was not formed with it";
@@ -111,7 +111,8 @@ public final class SecretHolder implements AutoCloseable {
         ClientFile identity = new ClientFile(administrator, true);
         try (ConcordatAdmin admin =
                 ConcordatAdmin.open(epochs.directory.home(), first, epochs.known(), identity, ATTEMPT)) {
-            while (isLearner(node) && !progress.isStopped()) {
+            boolean stays = epochs.directory.own().settings().flag(FormSettings.LEARNER, false);
+            while (!stays && isLearner(node) && !progress.isStopped()) {
                 try {
                     progress.resultOf(admin.changes().promote(node, ATTEMPT));
                     LOG.info("node {} has caught up and is a voter now", node);

@@ -6,6 +6,7 @@ import io.concordat.api.Group;
 import io.concordat.api.GroupStatus;
 import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
+import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.MemberIdentity;
@@ -102,8 +103,17 @@ public abstract class HostedNode implements Node, MemberIdentity {
     protected final Group withOwnMember(ClientGroup client) {
         return views.computeIfAbsent(
                 client.name(),
-                name -> client.withMember((query, position, timeoutNanos) ->
-                        host.queryStale(number(name), query, position, timeoutNanos, ChangeFeed.LISTENERS)));
+                name -> client.withMember(new ClientGroup.OwnMember() {
+                    @Override
+                    public CompletableFuture<Outcome> queryStale(Bytes query, long position, long timeoutNanos) {
+                        return host.queryStale(number(name), query, position, timeoutNanos, ChangeFeed.LISTENERS);
+                    }
+
+                    @Override
+                    public int node() {
+                        return id();
+                    }
+                }));
     }
 
     @Override

@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
+import io.concordat.api.Changes;
 import io.concordat.api.Condition;
+import io.concordat.api.Group;
 import io.concordat.api.Node;
+import io.concordat.api.Outcome;
+import io.concordat.api.Subscription;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.EnrolledClient;
@@ -32,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -103,6 +108,37 @@ class FormingTest {
             assertThat(forming.run()).isTrue();
             assertThat(forming.progress())
                     .hasToString("a is node 1 of cluster " + id("a") + ": it starts, and waits for a quorum");
+        }
+    }
+
+    @Test
+    void aNodeThatStaysALearnerServesReadersAndListenersEvenWithoutTheVoters() throws Exception {
+        refused(member("a").set("form.learner", "true"), "among the founders, which all vote");
+        start("a", member("a").peers(peer("a")));
+        assertThat(submit("a")).isEqualTo("1");
+        try (ConcordatClient client = ConcordatClient.connectToPeers(peer("a"), secret, TIMEOUT)) {
+            Group ledger = client.group("ledger");
+            start("d", member("d").peers(peer("a")).self(peer("d")).set("form.learner", "true"));
+            eventually("the replica is ready", () -> members.get("d").ready());
+            assertThat(voters("d")).containsExactly("a");
+            assertThat(submit("d")).isEqualTo("2");
+            Group own = members.get("d").group("ledger");
+            long last = own.position();
+            Outcome current = own.query(Bytes.EMPTY).get();
+            assertThat(current).isInstanceOf(Outcome.Reply.class);
+
+            // This client has not heard of the replica yet.
+            Group replica = ledger.readingAt(members.get("d").id());
+            assertThat(replica.query(Bytes.EMPTY).get()).isEqualTo(current);
+            members.remove("a").close();
+            assertThat(replica.queryStale(Bytes.EMPTY, own.position()).get()).isEqualTo(current);
+            List<Changes> changes = new CopyOnWriteArrayList<>();
+            try (Subscription unused = replica.listen(last - 1, changes::add)) {
+                eventually("the replica sends the change", () -> changes.size() == 1);
+            }
+            assertThat(replica.within(Duration.ofMillis(300)).query(Bytes.EMPTY).get())
+                    .as("a linearizable read needs the voters")
+                    .isNotInstanceOf(Outcome.Reply.class);
         }
     }
 

@@ -16,6 +16,7 @@ public final class FormSettings {
     public static final String SELF = "form.self";
     public static final String SECRET_FILE = "form.secret-file";
     public static final String CLUSTER_ID = "form.cluster-id";
+    public static final String LEARNER = "form.learner";
     public static final String TIMEOUT = "form.timeout";
 
     public static final String PEERS_VARIABLE = "CONCORDAT_PEERS";

@@ -4,6 +4,7 @@ import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.epoch.EpochMessage.Ended;
 import io.concordat.engine.internal.epoch.EpochMessage.Entries;
 import io.concordat.engine.internal.epoch.EpochMessage.Epochs;
@@ -92,6 +93,10 @@ final class ForgedHandover extends Behaviour {
                 return update(epochs.update(), context);
             } else if (correct instanceof Ended ended && signsWrongly) {
                 return wrongSignature(ended.epoch());
+            }
+            if (correct instanceof EpochMessage.ReadIndex named) {
+                // Too old for a linearizable read, or never reached.
+                return new EpochMessage.ReadIndex(named.nonce(), signsWrongly ? Long.MAX_VALUE : 0);
             }
             return correct instanceof Entries answer ? entries.forged(answer, node, context) : null;
         }

@@ -157,6 +157,13 @@ public final class SimulatedClient {
         return members.get(random.below(members.size()));
     }
 
+    /** Those that {@code client} has heard of. A reader trusts the learner that it names. */
+    static List<Integer> correctLearners(SimulatedCluster cluster, ClusterClient client) {
+        return client.allMembers().stream()
+                .filter(node -> !client.nodes().contains(node) && !cluster.byzantine.contains(node))
+                .toList();
+    }
+
     private String name() {
         return "client-" + machine;
     }
@@ -419,15 +426,40 @@ public final class SimulatedClient {
 
     public void read(long timeoutNanos, Consumer<Outcome> then) {
         Bytes query = cluster.plan.workload.query().next(random);
-        invariants.clients.asks(query);
+        read(query, readingNode(), timeoutNanos, outcome -> {
+            if (outcome instanceof Outcome.Reply reply && reply.bytes().length() >= Long.BYTES) {
+                readStale(reply.bytes().u64(0));
+            }
+            then.accept(outcome);
+        });
+    }
+
+    /** As {@link #read}, at a learner, and without a stale read afterwards. */
+    public void readAt(int learner, long timeoutNanos, Consumer<Outcome> then) {
+        int node = client().allMembers().contains(learner) ? learner : 0;
+        read(cluster.plan.workload.query().next(random), node, timeoutNanos, then);
+    }
+
+    private int readingNode() {
+        List<Integer> learners = correctLearners(cluster, client());
+        if (!learners.isEmpty() && random.chance(0.5)) {
+            return learners.get(random.below(learners.size()));
+        }
         int node = readsFromAnyNode && random.chance(0.5) ? anyMember(client(), random) : 0;
+        return knows(node) || learners.contains(node) ? node : 0;
+    }
+
+    private void read(Bytes query, int node, long timeoutNanos, Consumer<Outcome> then) {
+        invariants.clients.asks(query);
+        // A read at a chosen voter ends with its connection.
+        boolean persists = !knows(node);
         long begun = begin();
         long sentAt = cluster.time.now();
         behaviour
                 .query(client(), query, node, Duration.ofNanos(timeoutNanos), sentAt)
                 .whenComplete((outcome, failure) -> {
                     finish(() -> "query " + query, sentAt, outcome);
-                    if (node == 0) { // a read at a chosen node ends with its connection
+                    if (persists) {
                         invariants.clients.readEnded(outcome, cluster.time.now() - sentAt, timeoutNanos);
                     }
                     if (outcome instanceof Outcome.Reply reply) {
@@ -443,7 +475,6 @@ public final class SimulatedClient {
             long index = in.u64();
             invariants.clients.answered(() -> "query " + query, begun, CommandPosition.afterBatch(index), true);
             invariants.clients.read(index, query, in.raw(in.remaining()));
-            readStale(index);
         } catch (MalformedException e) {
             invariants.checks.violated("reply-well-formed", "query " + query + ": " + answer);
         }

@@ -10,8 +10,9 @@ import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.invariants.Invariants;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
-/** Takes a client's position to the program of any correct member, which reads its own state there. */
+/** Takes a client's position to the program of any correct member, which reads its own state, and to a learner. */
 final class StaleReader {
     private final SimulatedCluster cluster;
     private final int group;
@@ -34,18 +35,35 @@ final class StaleReader {
         if (!members.isEmpty()) {
             read(members.get(random.below(members.size())), random.chance(0.2) ? 0 : client.position());
         }
+        List<Integer> learners = SimulatedClient.correctLearners(cluster, client.client());
+        if (!learners.isEmpty() && random.chance(0.3)) {
+            int learner = learners.get(random.below(learners.size()));
+            long position = client.position();
+            Bytes query = query();
+            CompletableFuture<Void> unused = client.within(Duration.ofSeconds(2))
+                    .readingAt(learner)
+                    .queryStale(query, position)
+                    .thenAccept(outcome -> check(learner, query, position, outcome));
+        }
+    }
+
+    private Bytes query() {
+        Bytes query = cluster.plan.workload.query().next(random);
+        invariants.clients.asks(query);
+        return query;
     }
 
     private void read(SimulatedNode node, long position) {
-        Bytes query = cluster.plan.workload.query().next(random);
-        invariants.clients.asks(query);
-        node.queryStale(group, query, position, outcome -> {
-            if (outcome instanceof Outcome.Reply reply) {
-                Bytes answer = reply.bytes();
-                long index = answer.u64(0);
-                invariants.positions.read(node.number, position, index);
-                invariants.clients.read(index, query, answer.slice(Long.BYTES, answer.length() - Long.BYTES));
-            }
-        });
+        Bytes query = query();
+        node.queryStale(group, query, position, outcome -> check(node.number, query, position, outcome));
+    }
+
+    private void check(int node, Bytes query, long position, Outcome outcome) {
+        if (outcome instanceof Outcome.Reply reply) {
+            Bytes answer = reply.bytes();
+            long index = answer.u64(0);
+            invariants.positions.read(node, position, index);
+            invariants.clients.read(index, query, answer.slice(Long.BYTES, answer.length() - Long.BYTES));
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.faults;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.epoch.Learner;
 import io.concordat.simulation.internal.clients.SimulatedClient;
 import io.concordat.simulation.internal.clients.SimulatedLeaderTasks;
 import io.concordat.simulation.internal.clients.SimulatedServiceClient;
@@ -87,6 +88,28 @@ public final class Healing {
                 "changes-arrive",
                 () -> clients.stream().allMatch(client -> client.listenedThrough() >= newest),
                 () -> "a listener has not got the changes up to " + newest + "; " + describe());
+        if (cluster.epochs.newest().revision() >= Learner.READ_REPLICA_REVISION) {
+            nodes().stream().filter(node -> !node.votes()).forEach(this::readAt);
+        }
+    }
+
+    /** The learner itself answers a linearizable read. */
+    private void readAt(SimulatedNode learner) {
+        long before = invariants.learners.answersOf(learner.number);
+        boolean[] asking = {false};
+        await(
+                "learners-answer-reads",
+                () -> {
+                    boolean done = invariants.learners.answersOf(learner.number) > before
+                            || learner.votes()
+                            || !nodes().contains(learner);
+                    if (!done && !asking[0]) {
+                        asking[0] = true;
+                        clients.get(0).readAt(learner.number, REQUEST_TIMEOUT, outcome -> asking[0] = false);
+                    }
+                    return done;
+                },
+                () -> "learner " + learner.number + " leaves all reads to the voters; " + describe());
     }
 
     public void awaitTasks(SimulatedLeaderTasks tasks) {

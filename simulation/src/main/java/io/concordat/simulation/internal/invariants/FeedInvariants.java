@@ -48,9 +48,9 @@ public final class FeedInvariants {
     }
 
     /** Whether the replicas with the right changes may be too few to outvote those with wrong ones. */
-    private boolean mayMislead(long index) {
-        int deviating = deviations.getOrDefault(index, Set.of()).size();
-        return deviating > 1 || (deviating == 1 && index <= newestRestart);
+    private boolean mayMislead(long index, int trusted) {
+        Set<Integer> deviating = deviations.getOrDefault(index, Set.of());
+        return deviating.size() > 1 || deviating.contains(trusted) || (deviating.size() == 1 && index <= newestRestart);
     }
 
     /** The newest batch with a command; 0 if there is none. */
@@ -58,17 +58,21 @@ public final class FeedInvariants {
         return executed.isEmpty() ? 0 : CommandPosition.indexOf(executed.lastKey());
     }
 
-    /** A listener that has had everything up to {@code last} gets the batch {@code index} with these commands. */
-    public void delivered(long last, long index, List<Executed> commands) {
+    /**
+     * A listener that has had everything up to {@code last} gets the batch {@code index} with these commands.
+     *
+     * @param trusted the learner that it has chosen as its source, or 0
+     */
+    public void delivered(long last, long index, List<Executed> commands, int trusted) {
         checks.require(index > last, "changes-once", () -> "a listener gets batch " + index + " after " + last);
         SortedMap<Long, Executed> skipped = between(last, Math.max(last, index - 1));
         checks.require(
-                skipped.keySet().stream().allMatch(order -> mayMislead(CommandPosition.indexOf(order))),
+                skipped.keySet().stream().allMatch(order -> mayMislead(CommandPosition.indexOf(order), trusted)),
                 "changes-complete",
                 () -> "a listener gets batch " + index + " after " + last + ", without " + skipped.values());
         List<Executed> real = List.copyOf(between(index - 1, index).values());
         checks.require(
-                index <= newestBatch && (commands.equals(real) || mayMislead(index)),
+                index <= newestBatch && (commands.equals(real) || mayMislead(index, trusted)),
                 "changes-are-real",
                 () -> "a listener gets " + commands + " in batch " + index + ", which has " + real);
     }

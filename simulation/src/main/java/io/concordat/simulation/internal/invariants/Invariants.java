@@ -19,6 +19,7 @@ public final class Invariants {
     public final ClientInvariants clients;
     public final FeedInvariants feed;
     public final PositionInvariants positions;
+    public final LearnerInvariants learners = new LearnerInvariants();
     public final LockHolders locks;
     public final RateAdmissions rates;
     public final StateInvariants states;

@@ -92,7 +92,7 @@ public final class ObservedChanges implements Changes.Listener {
         List<Changes.Change> real = batch.changes().stream()
                 .filter(change -> !change.equals(INVENTED))
                 .toList();
-        invariants.feed.delivered(last, batch.index(), commandsOf(real, world.services));
+        invariants.feed.delivered(last, batch.index(), commandsOf(real, world.services), 0);
         last = batch.index();
     }
 

@@ -254,6 +254,7 @@ public final class ObservedMachine implements StateMachine {
     public Bytes query(Query query) {
         invariants.clients.batchTime(query.index(), query.clusterNanos());
         monitor.damage.answers(raw(LAST_COMMAND, 0));
+        invariants.learners.answered(node);
         Bytes answer = machine.query(query);
         return new ByteWriter(8 + answer.length())
                 .u64(query.index())
