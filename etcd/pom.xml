@@ -18,6 +18,10 @@
       <groupId>io.concordat</groupId>
       <artifactId>concordat-services</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.concordat</groupId>
+      <artifactId>concordat-net</artifactId>
+    </dependency>
     <!-- Hosts the store. The code uses only what consensus-core and services export. -->
     <dependency>
       <groupId>io.concordat</groupId>

@@ -15,4 +15,8 @@ module io.concordat.net {
     exports io.concordat.net to
             io.concordat.node,
             io.concordat.remote;
+    exports io.concordat.net.internal.certificate to
+            io.concordat.etcd,
+            io.concordat.node,
+            io.concordat.remote;
 }

@@ -5,6 +5,8 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.FileErrors;
+import io.concordat.files.TlsSettings;
+import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.remote.internal.forming.FormSettings;
 import io.concordat.remote.internal.forming.PeerLookup;
 import io.concordat.runtime.internal.PartialFile;
@@ -36,7 +38,8 @@ public final class PeerDirectory {
                         FormSettings.PEERS_VARIABLE + " is set, and " + FormSettings.SECRET_VARIABLE + " is not",
                         "both, or --cluster DIR");
             }
-            found = store(clusters(), PeerLookup.find(peers, Arguments.path(secret), timeout));
+            TlsCertificates certificates = TlsSettings.ofEnvironment().forClient();
+            found = store(clusters(), PeerLookup.find(peers, Arguments.path(secret), certificates, timeout));
         }
         return found;
     }

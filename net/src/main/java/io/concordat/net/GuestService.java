@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.ClusterSecret.Direction;
+import io.concordat.net.internal.tls.CertifiedHandshake;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.concordat.transport.Frame;
@@ -36,6 +37,11 @@ public record GuestService(ClusterSecret secret, Answers answers) {
 
     /** Answers and ends the connection, or returns why the question is refused. */
     public @Nullable RejectReason serve(Channel channel, Frame frame) throws MalformedException {
+        // A guest may be a client. A node among them needs its certificate for the first hello.
+        RejectReason uncertified = Endpoint.uncertified(channel, false);
+        if (uncertified != null) {
+            return uncertified;
+        }
         Bytes guest = Endpoint.provenKey(channel).orElse(null);
         Bytes own = ownKey(channel).orElse(null);
         if (guest == null || own == null) {
@@ -59,8 +65,12 @@ public record GuestService(ClusterSecret secret, Answers answers) {
         return null;
     }
 
-    /** From the session, because a node may have changed its key since the handshake. */
+    /** From the connection, because a node may have changed its key since the handshake. */
     private static Optional<Bytes> ownKey(Channel channel) {
+        Optional<Bytes> certified = CertifiedHandshake.of(channel).map(CertifiedHandshake::ownKey);
+        if (certified.isPresent()) {
+            return certified;
+        }
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         Certificate[] chain = tls == null ? null : tls.engine().getSession().getLocalCertificates();
         return chain == null ? Optional.empty() : Ed25519Key.rawPublicKey(chain[0].getPublicKey());

@@ -2,6 +2,7 @@ package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
+import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
 import io.concordat.net.internal.guest.GuestExchange;
 import io.concordat.net.internal.guest.GuestHandshake;
@@ -10,6 +11,7 @@ import io.concordat.net.internal.handshake.HandshakeRateLimiter;
 import io.concordat.net.internal.handshake.PendingHandshakes;
 import io.concordat.net.internal.socket.IoLoops;
 import io.concordat.net.internal.socket.ListenAddress;
+import io.concordat.net.internal.tls.Renewals;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.runtime.internal.DescriptorBudget;
 import io.concordat.runtime.internal.DescriptorBudget.Port;
@@ -23,6 +25,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.netty.util.concurrent.ImmediateExecutor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 
 /** The connections of a process that has the secret and no cluster yet: see {@link GuestService}. Thread-safe. */
 public final class GuestTransport implements AutoCloseable {
@@ -46,11 +49,12 @@ public final class GuestTransport implements AutoCloseable {
     private final IoLoops loops;
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
 
-    public GuestTransport(ClusterSecret secret, Ed25519Key key) {
+    public GuestTransport(ClusterSecret secret, Ed25519Key key, @Nullable TlsCertificates certificates) {
         this.secret = secret;
         this.own = key.publicKey();
-        this.identity = new TlsIdentity(key);
+        this.identity = new TlsIdentity(key, certificates);
         this.loops = new IoLoops("io-guest", 1);
+        Renewals.follow(certificates, loops);
     }
 
     /**
@@ -75,7 +79,8 @@ public final class GuestTransport implements AutoCloseable {
                         channel.closeFuture().addListener(closed -> pending.leave(channel));
                         channel.pipeline().addLast(pace.turn(channel));
                         GuestHandshake handshake = new GuestHandshake(service, counters);
-                        open(channel, identity.accepting(), Limits.DEFAULTS.helloBytes(), handshake);
+                        FrameDecoder frames = new FrameDecoder(Limits.DEFAULTS.helloBytes(), TRUSTED_BYTES);
+                        open(channel, identity.accept(channel, ImmediateExecutor.INSTANCE, frames), handshake);
                     }
                 })
                 .bind(address)
@@ -137,8 +142,7 @@ public final class GuestTransport implements AutoCloseable {
             protected void initChannel(Channel channel) {
                 open(
                         channel,
-                        identity.diallingAnyKey(),
-                        ANSWER_BYTES,
+                        identity.dial(channel, null, new FrameDecoder(ANSWER_BYTES, TRUSTED_BYTES)),
                         new GuestExchange(question.secret, own, question.question, here));
             }
         });
@@ -154,7 +158,7 @@ public final class GuestTransport implements AutoCloseable {
         return reason.contains("Connection refused") ? "connection refused" : reason;
     }
 
-    private void open(Channel channel, SSLEngine engine, int frameBytes, ChannelHandler last) {
+    private void open(Channel channel, SslHandler tls, ChannelHandler last) {
         channels.add(channel);
         Future<?> timeout = channel.eventLoop()
                 .schedule(
@@ -164,9 +168,8 @@ public final class GuestTransport implements AutoCloseable {
                         2 * Endpoint.HELLO_MILLIS,
                         TimeUnit.MILLISECONDS);
         channel.closeFuture().addListener(closed -> timeout.cancel(false));
-        SslHandler tls = new SslHandler(engine);
         tls.setHandshakeTimeout(Endpoint.HELLO_MILLIS, TimeUnit.MILLISECONDS);
-        channel.pipeline().addLast(tls, new FrameDecoder(frameBytes, TRUSTED_BYTES), last);
+        channel.pipeline().addLast(last);
     }
 
     /** Open questions fail. The port is free when this returns. */

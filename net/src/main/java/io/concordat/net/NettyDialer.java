@@ -18,6 +18,7 @@ import io.concordat.net.internal.handshake.EpochHandshake;
 import io.concordat.net.internal.handshake.EpochInbox;
 import io.concordat.net.internal.handshake.NodeAddresses;
 import io.concordat.net.internal.socket.IoLoops;
+import io.concordat.net.internal.tls.Renewals;
 import io.concordat.net.internal.trust.CurrentEpoch;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello;
@@ -97,6 +98,7 @@ public final class NettyDialer implements ClientDialer {
         CurrentEpoch current = new CurrentEpoch(0, config.nodes().keySet(), config.security(), config.limits());
         endpoint = new Endpoint(0, config.cluster(), config.agreed(), current, new WireCounters(), values);
         loops = new IoLoops("io-client", config.ioThreads());
+        Renewals.follow(config.security().certificates(), loops);
         connector = new Connector(
                 endpoint,
                 loops,

@@ -5,6 +5,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.config.Limits;
+import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.net.internal.client.ClientPort;
 import io.concordat.net.internal.client.DirectPort;
 import io.concordat.net.internal.handshake.Announcements;
@@ -24,6 +25,8 @@ import io.concordat.net.internal.socket.HostNames;
 import io.concordat.net.internal.socket.IoLoops;
 import io.concordat.net.internal.socket.ListenAddress;
 import io.concordat.net.internal.socket.SocketKind;
+import io.concordat.net.internal.tls.CertifiedHandshake;
+import io.concordat.net.internal.tls.Renewals;
 import io.concordat.net.internal.trust.CurrentEpoch;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello.RejectReason;
@@ -57,6 +60,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -155,6 +159,7 @@ public final class NettyTransport implements Transport {
         loops = new IoLoops("io-node-" + config.self(), config.ioThreads(), sockets, lookup);
         peerHandshakes = loops.worker("peer-handshake-node-" + config.self());
         clientHandshakes = loops.worker("handshake-node-" + config.self());
+        Renewals.follow(certificates(), loops);
         announcements = new Announcements(config.cluster());
         NodeAddresses addresses = new NodeAddresses(config.peers(), ClusterMember::peerPort, announcements::of);
         connector = new Connector(endpoint, loops, channels, addresses, this::ownAddress);
@@ -349,6 +354,29 @@ public final class NettyTransport implements Transport {
     public long clientBytes() {
         ClientPort role = clientRole;
         return role == null ? 0 : role.heldBytes();
+    }
+
+    /** Null for a node that has only its enrolled key. */
+    public @Nullable TlsCertificates certificates() {
+        return config.security().certificates();
+    }
+
+    /** Open connections whose other side has no authorities. */
+    public long connectionsWithoutAuthority() {
+        return count(handshake -> !handshake.agreed());
+    }
+
+    /** Open connections whose other side has shown no certificate of an authority. */
+    public long connectionsWithoutCertificate() {
+        return count(handshake -> !handshake.hasCertificate());
+    }
+
+    private long count(Predicate<CertifiedHandshake> lacking) {
+        return channels.stream()
+                .flatMap(channel -> CertifiedHandshake.of(channel).stream())
+                .filter(CertifiedHandshake::secured)
+                .filter(lacking)
+                .count();
     }
 
     /** Connections of clients after their handshake. */

@@ -1,6 +1,7 @@
 package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.net.internal.certificate.TlsCertificates;
 import java.util.Collections;
 import java.util.Set;
 import java.util.SortedMap;
@@ -18,7 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record Security(@Nullable TlsIdentity identity, Bytes publicKey, PinnedTrust trust) {
     public static Security tls(Ed25519Key key, PinnedTrust trust) {
-        return new Security(new TlsIdentity(key), key.publicKey(), trust);
+        return tls(key, trust, null);
+    }
+
+    /** {@code certificates} are checked in addition to the pinned keys. */
+    public static Security tls(Ed25519Key key, PinnedTrust trust, @Nullable TlsCertificates certificates) {
+        return new Security(new TlsIdentity(key, certificates), key.publicKey(), trust);
     }
 
     /** No TLS and no authentication, for comparison only. */
@@ -30,9 +36,13 @@ public record Security(@Nullable TlsIdentity identity, Bytes publicKey, PinnedTr
         return identity != null;
     }
 
+    public @Nullable TlsCertificates certificates() {
+        return identity == null ? null : identity.certificates();
+    }
+
     /**
-     * The keys enrolled for each role, compared byte for byte. There is no certificate authority, no host name and no
-     * fallback: a key has only the roles for which it is listed.
+     * The keys enrolled for each role, compared byte for byte. No certificate authority and no host name can stand in
+     * for them: a key has only the roles for which it is listed.
      *
      * @param members each node's public key
      * @param clients keys that may use the client port

@@ -1,7 +1,14 @@
 package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.net.internal.certificate.Authorities;
+import io.concordat.net.internal.certificate.TlsCertificates;
+import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
+import io.concordat.net.internal.tls.CertificateChoice;
+import io.concordat.net.internal.tls.CertifiedHandshake;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.ImmediateExecutor;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -14,6 +21,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -23,6 +31,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.ASN1EncodableVector;
 import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.ASN1Integer;
@@ -46,10 +55,21 @@ import org.jspecify.annotations.Nullable;
  * engine and PEM reader first, which takes a client command longer than its handshake.
  */
 public final class TlsIdentity {
-    private final KeyManager ours;
+    private static final String ENVELOPE_NAME = "CN=concordat";
+
+    private final Ed25519Key key;
+    private final @Nullable TlsCertificates certificates;
+    private final SoleIdentity ours;
     private final SSLContext accepting;
 
     public TlsIdentity(Ed25519Key key) {
+        this(key, null);
+    }
+
+    /** {@code certificates}: null for a side that has only its enrolled key. */
+    public TlsIdentity(Ed25519Key key, @Nullable TlsCertificates certificates) {
+        this.key = key;
+        this.certificates = certificates;
         try {
             PrivateKey privateKey = key.jdkPrivateKey();
             X509Certificate certificate = EnvelopeCertificate.around(key);
@@ -57,12 +77,41 @@ public final class TlsIdentity {
             // When accepting, TLS proves possession of any Ed25519 key. The hello decides whose key it is, because a
             // REJECT
             // explains a refusal, and a TLS alert may get lost in a reset.
-            accepting = context(new EnrolledKeysTrust(false, null));
+            accepting = context(ours, new EnrolledKeysTrust(false, null));
         } catch (GeneralSecurityException | IOException e) {
             throw unavailable(e);
         }
     }
 
+    public @Nullable TlsCertificates certificates() {
+        return certificates;
+    }
+
+    /** Adds TLS and then {@code frames} to an accepted connection. The handshake is computed by {@code handshakes}. */
+    public SslHandler accept(Channel channel, Executor handshakes, FrameDecoder frames) {
+        return secure(channel, new EnrolledKeysTrust(false, null), handshakes, frames);
+    }
+
+    /** As {@link #accept}, for dialling the holder of one of the {@code expected} keys; null for any key. */
+    public SslHandler dial(Channel channel, @Nullable Set<Bytes> expected, FrameDecoder frames) {
+        return secure(channel, new EnrolledKeysTrust(true, expected), ImmediateExecutor.INSTANCE, frames);
+    }
+
+    private SslHandler secure(Channel channel, EnrolledKeysTrust trust, Executor handshakes, FrameDecoder frames) {
+        if (certificates == null) {
+            SslHandler tls = new SslHandler(trust.dials ? dialling(trust) : accepting(), handshakes);
+            channel.pipeline().addLast(tls, frames);
+            return tls;
+        }
+        CertificateChoice choice = new CertificateChoice(certificates);
+        SSLEngine engine = engine(choice.keys(ours), choice.trust(trust), trust.dials);
+        choice.offer(engine);
+        SslHandler tls = new SslHandler(engine, handshakes);
+        channel.pipeline().addLast(tls, frames, new CertifiedHandshake(channel, tls, choice, key, trust.expected));
+        return tls;
+    }
+
+    /** With the enrolled key alone, as are the engines for dialling. */
     public SSLEngine accepting() {
         SSLEngine engine = configured(accepting.createSSLEngine(), false);
         engine.setNeedClientAuth(true);
@@ -79,8 +128,12 @@ public final class TlsIdentity {
     }
 
     private SSLEngine dialling(TrustManager trust) {
+        return engine(ours, trust, true);
+    }
+
+    private static SSLEngine engine(KeyManager keys, TrustManager trust, boolean dials) {
         try {
-            return configured(context(trust).createSSLEngine(), true);
+            return configured(context(keys, trust).createSSLEngine(), dials);
         } catch (GeneralSecurityException e) {
             throw unavailable(e);
         }
@@ -98,9 +151,9 @@ public final class TlsIdentity {
         }
     }
 
-    private SSLContext context(TrustManager trust) throws GeneralSecurityException {
+    private static SSLContext context(KeyManager keys, TrustManager trust) throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLSv1.3");
-        context.init(new KeyManager[] {ours}, new TrustManager[] {trust}, null);
+        context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
         return context;
     }
 
@@ -137,17 +190,26 @@ public final class TlsIdentity {
                 throw new CertificateException("no key is pinned for the node dialled");
             }
             if (chain == null || chain.length != 1) {
-                throw new CertificateException("expected a chain of one certificate");
+                throw refused(chain, "expected a chain of one certificate");
             }
             Optional<Bytes> key = Ed25519Key.rawPublicKey(chain[0].getPublicKey());
             if (key.isEmpty()) {
-                throw new CertificateException("expected an Ed25519 key");
+                throw refused(chain, "expected an Ed25519 key");
             }
             if (expected != null && !expected.contains(key.get())) {
                 String keys = expected.stream().map(Bytes::toHex).sorted().collect(Collectors.joining(" or "));
-                throw new CertificateException(
-                        "expected key " + keys + ", found " + key.get().toHex());
+                throw refused(
+                        chain, "expected key " + keys + ", found " + key.get().toHex());
             }
+        }
+
+        private CertificateException refused(X509Certificate @Nullable [] chain, String why) {
+            X500Principal issuer = chain == null || chain.length == 0 ? null : chain[0].getIssuerX500Principal();
+            return new CertificateException(
+                    !dials || issuer == null || issuer.getName().equals(ENVELOPE_NAME)
+                            ? why
+                            : "the node requires certificates, and has one from " + Authorities.shown(issuer)
+                                    + "; set tls.ca");
         }
 
         @Override
@@ -202,7 +264,7 @@ public final class TlsIdentity {
         private EnvelopeCertificate() {}
 
         static X509Certificate around(Ed25519Key key) throws GeneralSecurityException, IOException {
-            X500Name name = new X500Name("CN=concordat");
+            X500Name name = new X500Name(ENVELOPE_NAME);
             V3TBSCertificateGenerator fields = new V3TBSCertificateGenerator();
             fields.setSerialNumber(new ASN1Integer(1L)); // older versions have no constructor for int
             fields.setSignature(ED25519);

@@ -206,7 +206,7 @@ class IdentityTest {
         }
     }
 
-    private static Hello hello(int node, ConnectionRole role, Ed25519Key key) {
+    static Hello hello(int node, ConnectionRole role, Ed25519Key key) {
         return new Hello(
                 1,
                 1,

@@ -72,8 +72,9 @@ class SavedSecretsTest {
         assertThat(administrator(read.of(CLUSTER, List.of()))).isNotEqualTo(enrolled);
 
         try (TestCluster cluster = new TestCluster(true, 1);
-                GuestTransport withFile = new GuestTransport(read, TestCluster.unknownKey());
-                GuestTransport withText = new GuestTransport(read.of(CLUSTER, List.of()), TestCluster.unknownKey())) {
+                GuestTransport withFile = new GuestTransport(read, TestCluster.unknownKey(), null);
+                GuestTransport withText =
+                        new GuestTransport(read.of(CLUSTER, List.of()), TestCluster.unknownKey(), null)) {
             NettyTransport node = cluster.bound(cluster.config(1));
             node.serve(new GuestService(ofCluster, question -> question));
             node.start(new Recorder(1), new Recorder(1));

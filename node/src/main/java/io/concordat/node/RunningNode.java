@@ -20,6 +20,7 @@ import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ClusterFile.NodeEntry;
@@ -28,6 +29,7 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
 import io.concordat.files.NodeFile;
 import io.concordat.net.NettyTransport;
+import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.node.internal.code.FirstConfiguration;
 import io.concordat.node.internal.code.IneffectiveSettings;
 import io.concordat.node.internal.code.MachineCatalog;
@@ -158,6 +160,7 @@ public final class RunningNode extends HostedNode {
         } catch (IOException | MachineFailure e) {
             throw refused(e);
         }
+        TlsCertificates certificates = directory.certificates();
         ThreadRuntime runtime = new ThreadRuntime("node-" + own.node());
         RunningNode node;
         @Nullable RocksDisk disk = null;
@@ -171,7 +174,7 @@ public final class RunningNode extends HostedNode {
             }
             disk = directory.openDisk(data);
             Configuration first = FirstConfiguration.of(directory.epochs().first(), catalog, disk, data.changing());
-            transport = directory.transport(first, catalog, keys, data.migrated());
+            transport = directory.transport(first, catalog, keys, certificates, data.migrated());
             transport.bind();
             LastingParts parts = new LastingParts(
                     own.node(),
@@ -229,7 +232,7 @@ public final class RunningNode extends HostedNode {
             http = HttpPort.open(this, directory, entry().peerPort(), epochs.transport.budget());
             followFronts();
             promotion = SelfPromotion.start(
-                    id(), directory.home(), directory.epochs().file(), epochs.known());
+                    id(), directory.home(), directory.epochs().file(), epochs.known(), epochs.transport.certificates());
         }
         epochs.onChange(this::followEpoch);
         if (secret != null) {
@@ -443,7 +446,7 @@ public final class RunningNode extends HostedNode {
             clients = new ClusterConnection.Groups(
                     directory.home(),
                     directory.epochs().file(),
-                    clientFile(),
+                    new ClientIdentity(clientFile(), epochs.transport.certificates()),
                     ConfigKeys.duration(own, "client.session"),
                     ConfigKeys.duration(own, "client.timeout"));
         }

@@ -16,7 +16,8 @@ public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, l
     static final String LOG_STORE = "log.store";
 
     /** The texts that may only have some values. */
-    private static final Map<String, List<String>> CHOICES = Map.of(LOG_STORE, List.of("rocksdb", "segments"));
+    private static final Map<String, List<String>> CHOICES =
+            Map.of(LOG_STORE, List.of("rocksdb", "segments"), TlsSettings.REQUIRE, List.of("none", "members", "all"));
 
     /** The file a key is in. */
     public enum Scope {

@@ -148,6 +148,20 @@ public final class ConfigKeys {
             ConfigKey.of(NODE, DURATION, "form.timeout", "120s", "1ms to 86400s")
                     .means("How long a call of an embedding program waits for the node to form or join a"
                             + " cluster."));
+    private static final List<ConfigKey> OF_TLS = List.of(
+            ConfigKey.of(NODE, TEXT, TlsSettings.CERTIFICATE, "")
+                    .means("The file with the certificate for the ports of members and clients, followed by its"
+                            + " intermediate authorities: PEM or PKCS#12. A renewal needs no restart."),
+            ConfigKey.of(NODE, TEXT, TlsSettings.KEY, "")
+                    .means("The PEM file with the private key for tls.certificate, unless that file contains it."),
+            ConfigKey.of(NODE, TEXT, TlsSettings.AUTHORITIES, "")
+                    .means("The file with the authorities whose certificates are trusted: PEM, DER or PKCS#12."),
+            ConfigKey.of(NODE, TEXT, TlsSettings.PASSWORD, "")
+                    .means("The file whose first line is the password of tls.certificate, tls.key and tls.ca, where"
+                            + " they are encrypted."),
+            ConfigKey.of(NODE, TEXT, TlsSettings.REQUIRE, "none")
+                    .means("Who must show a certificate of an authority: none, members or all. With members, each"
+                            + " client needs tls.ca, and with all a certificate too."));
     private static final List<ConfigKey> OF_ETCD = List.of(
             ConfigKey.of(NODE, TEXT, "etcd.listen", "")
                     .means("The HOST or HOST:PORT on which the etcd endpoint listens. By default, this is the"
@@ -273,7 +287,7 @@ public final class ConfigKeys {
     private static final SortedMap<String, ConfigKey> ALL = new TreeMap<>();
 
     static {
-        Stream.of(OF_A_NODE, OF_THE_CLUSTER, OF_FORMING, OF_ETCD, BOUNDS)
+        Stream.of(OF_A_NODE, OF_THE_CLUSTER, OF_FORMING, OF_TLS, OF_ETCD, BOUNDS)
                 .flatMap(List::stream)
                 .forEach(key -> ALL.put(key.name(), key));
         LocalOverrides.KEYS.stream().map(ConfigKeys::override).forEach(key -> ALL.put(key.name(), key));

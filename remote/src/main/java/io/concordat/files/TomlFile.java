@@ -200,6 +200,16 @@ final class TomlFile {
         return found;
     }
 
+    /** The settings whose dotted keys begin with {@code prefix}. */
+    SortedMap<String, String> under(String prefix) {
+        return flattened(
+                "",
+                table.dottedKeySet().stream()
+                        .map(key -> key.replace("\"", ""))
+                        .filter(key -> !key.startsWith(prefix))
+                        .toList());
+    }
+
     /** All keys, dotted, of a table that holds only texts. */
     SortedMap<String, String> texts() {
         SortedMap<String, String> found = new TreeMap<>();

@@ -16,13 +16,16 @@ import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.files.AddressOverrides;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.EpochsFile;
+import io.concordat.files.TlsSettings;
 import io.concordat.net.NettyDialer;
 import io.concordat.net.Security;
 import io.concordat.net.Security.PinnedTrust;
+import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.remote.internal.EpochProofs;
@@ -53,6 +56,7 @@ final class ClientResources {
 
     private final ClusterFile cluster;
     private final ClientFile identity;
+    private final @Nullable TlsCertificates certificates;
     private final ReplyRule replies;
     private final NettyDialer dialer;
     private final ClientThreads threads;
@@ -67,7 +71,8 @@ final class ClientResources {
     private int users = 1;
 
     /** For one user alone. */
-    ClientResources(KnownCluster known, ClientFile identity, int ioThreads) {
+    ClientResources(KnownCluster known, ClientIdentity client, int ioThreads) {
+        TlsSettings.refuseUnused(known.first(), client.certificates());
         this.cluster = known.first();
         this.directory = known.directory();
         this.overrides = known.addresses();
@@ -78,7 +83,8 @@ final class ClientResources {
                 next -> CommandLimits.forClients(
                         ConfigKeys.limits(next.settings()),
                         next.roster().members().size()));
-        this.identity = identity;
+        this.identity = client.file();
+        this.certificates = client.certificates();
         this.replies = Protocols.named(cluster.protocol()).replies();
         TreeMap<Integer, InetSocketAddress> addresses = new TreeMap<>();
         TreeMap<Integer, Bytes> members = new TreeMap<>();
@@ -87,7 +93,7 @@ final class ClientResources {
             members.put(node.node(), node.publicKey());
         }
         Security security = cluster.tls()
-                ? Security.tls(identity.key(), new PinnedTrust(members, Set.of(), Set.of()))
+                ? Security.tls(identity.key(), new PinnedTrust(members, Set.of(), Set.of()), certificates)
                 : Security.insecure(identity.key().publicKey());
         this.dialer = new NettyDialer(
                 new NettyDialer.Config(
@@ -164,8 +170,8 @@ final class ClientResources {
         return new KnownCluster(cluster, epochs.history(), null, overrides);
     }
 
-    ClientFile identity() {
-        return identity;
+    ClientIdentity identity() {
+        return new ClientIdentity(identity, certificates);
     }
 
     /** The cluster in the newest epoch whose configuration is known. */
@@ -198,9 +204,10 @@ final class ClientResources {
     }
 
     /** Each call needs one {@link #release}. */
-    static ClientResources shared(KnownCluster cluster, ClientFile identity) {
-        String key = identity.key().publicKey().toHex()
-                + identity.admin()
+    static ClientResources shared(KnownCluster cluster, ClientIdentity identity) {
+        String key = identity.file().key().publicKey().toHex()
+                + identity.file().admin()
+                + identity.certificates()
                 + cluster.first().write()
                 + cluster.directory()
                 + cluster.addresses();

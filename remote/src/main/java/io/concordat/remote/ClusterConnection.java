@@ -7,6 +7,7 @@ import io.concordat.client.ClientShutdown;
 import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.Futures;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
 import io.concordat.runtime.internal.OwnedThreads;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ public final class ClusterConnection implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Runnable closing;
 
-    private ClusterConnection(KnownCluster known, ClientFile identity, String group) {
+    private ClusterConnection(KnownCluster known, ClientIdentity identity, String group) {
         this.cluster = known.first();
         this.resources = new ClientResources(known, identity, 1);
         this.closing = () -> {};
@@ -51,12 +52,13 @@ public final class ClusterConnection implements AutoCloseable {
 
     /** Connects with the first request. One thread completes all futures, so callbacks must not block. */
     public static ClusterConnection open(ClusterFile cluster, ClientFile identity, String group) {
-        return new ClusterConnection(KnownCluster.of(cluster), identity, group);
+        return new ClusterConnection(KnownCluster.of(cluster), ClientIdentity.of(identity), group);
     }
 
     /** As above. It starts from the file {@code epochs} in {@code directory}, and keeps that up to date if it can. */
     public static ClusterConnection open(Path directory, ClusterFile cluster, ClientFile identity, String group) {
-        return new ClusterConnection(KnownCluster.in(directory, cluster), identity, group);
+        return new ClusterConnection(
+                KnownCluster.in(directory, cluster), ClientIdentity.in(directory, identity), group);
     }
 
     public static Thread callbackThread(Runnable task) {
@@ -102,7 +104,7 @@ public final class ClusterConnection implements AutoCloseable {
         private static final Duration CLOSING = Duration.ofSeconds(4);
 
         private KnownCluster cluster;
-        private final ClientFile identity;
+        private final ClientIdentity identity;
         private volatile Duration session;
         private final Duration timeout;
         private final TreeMap<String, ClientGroup> groups = new TreeMap<>();
@@ -112,15 +114,26 @@ public final class ClusterConnection implements AutoCloseable {
         private volatile boolean closed;
 
         public Groups(ClusterFile cluster, ClientFile identity, Duration session, Duration timeout) {
-            this(KnownCluster.of(cluster), identity, session, timeout);
+            this(KnownCluster.of(cluster), ClientIdentity.of(identity), session, timeout);
         }
 
         /** For a node: with the file {@code addresses.toml} of its directory {@code home}. */
         public Groups(Path home, ClusterFile cluster, ClientFile identity, Duration session, Duration timeout) {
+            this(home, cluster, ClientIdentity.in(home, identity), session, timeout);
+        }
+
+        /**
+         * As above, with the certificates that the node has in use.
+         *
+         * @deprecated unsupported: it is exported only for the other modules of Concordat
+         */
+        @Deprecated
+        @SuppressWarnings("exports") // for the other modules of Concordat
+        public Groups(Path home, ClusterFile cluster, ClientIdentity identity, Duration session, Duration timeout) {
             this(KnownCluster.addressedBy(home, cluster, cluster.history()), identity, session, timeout);
         }
 
-        Groups(KnownCluster cluster, ClientFile identity, Duration session, Duration timeout) {
+        Groups(KnownCluster cluster, ClientIdentity identity, Duration session, Duration timeout) {
             this.cluster = cluster;
             this.identity = identity;
             this.session = session;

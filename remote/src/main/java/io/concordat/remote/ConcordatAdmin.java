@@ -24,12 +24,12 @@ import io.concordat.client.UpgradePlan;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.Ed25519Key;
-import io.concordat.remote.internal.forming.PeerLookup;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -66,7 +66,7 @@ import java.util.stream.Stream;
  * not. Thread-safe.
  */
 public final class ConcordatAdmin implements AutoCloseable {
-    private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(60);
+    static final Duration USUAL_TIMEOUT = Duration.ofSeconds(60);
 
     private final Connected connected;
     private final ClusterChanges changes;
@@ -80,7 +80,7 @@ public final class ConcordatAdmin implements AutoCloseable {
         this.timeout = timeout;
     }
 
-    private static ConcordatAdmin of(KnownCluster cluster, ClientFile identity, Duration timeout) {
+    static ConcordatAdmin of(KnownCluster cluster, ClientIdentity identity, Duration timeout) {
         ClientResources resources = new ClientResources(cluster, identity, 1);
         ClusterClient client = resources.newClientOfAllGroups();
         return new ConcordatAdmin(
@@ -94,33 +94,17 @@ public final class ConcordatAdmin implements AutoCloseable {
 
     /** As {@link ConcordatClient#connect(Path, Path, Duration)}, with the identity of an administrator. */
     public static ConcordatAdmin connect(Path adminFile, Path clusterFile, Duration timeout) {
-        try {
-            return of(KnownCluster.read(clusterFile), ClientFile.read(adminFile), timeout);
-        } catch (ConfigRefused e) {
-            throw e.asIllegalArgument();
-        }
+        return ClientSource.files(adminFile, clusterFile).open(ConcordatAdmin::of, Map.of(), timeout);
     }
 
     /** As {@link ConcordatClient#connectWithText}. */
     public static ConcordatAdmin connectWithText(String adminToml, String clusterToml, Duration timeout) {
-        try {
-            return of(
-                    KnownCluster.of(ClusterFile.parse(clusterToml, "the text of " + ClusterFile.NAME)),
-                    ClientFile.parse(adminToml, "the text of " + ClientFile.ADMIN),
-                    timeout);
-        } catch (ConfigRefused e) {
-            throw e.asIllegalArgument();
-        }
+        return ClientSource.text(adminToml, ClientFile.ADMIN, clusterToml).open(ConcordatAdmin::of, Map.of(), timeout);
     }
 
     /** As {@link ConcordatClient#connectToPeers}. */
     public static ConcordatAdmin connectToPeers(String peers, Path secretFile, Duration timeout) {
-        try {
-            PeerLookup found = PeerLookup.find(peers, secretFile, timeout);
-            return open(found.cluster().first(), found.cluster().history(), found.identity(), timeout);
-        } catch (ConfigRefused e) {
-            throw e.asIllegalArgument();
-        }
+        return ClientSource.peers(peers, secretFile).open(ConcordatAdmin::of, Map.of(), timeout);
     }
 
     /**
@@ -131,7 +115,7 @@ public final class ConcordatAdmin implements AutoCloseable {
     @Deprecated
     @SuppressWarnings("exports") // for the other modules of Concordat
     public static ConcordatAdmin open(ClusterFile first, EpochHistory history, ClientFile identity, Duration timeout) {
-        return of(new KnownCluster(first, history, null), identity, timeout);
+        return of(new KnownCluster(first, history, null), ClientIdentity.of(identity), timeout);
     }
 
     /**
@@ -143,6 +127,18 @@ public final class ConcordatAdmin implements AutoCloseable {
     @SuppressWarnings("exports") // for the other modules of Concordat
     public static ConcordatAdmin open(
             Path directory, ClusterFile first, EpochHistory history, ClientFile identity, Duration timeout) {
+        return open(directory, first, history, ClientIdentity.in(directory, identity), timeout);
+    }
+
+    /**
+     * As above, with the certificates that the node has in use.
+     *
+     * @deprecated unsupported: it is exported only for the other modules of Concordat
+     */
+    @Deprecated
+    @SuppressWarnings("exports") // for the other modules of Concordat
+    public static ConcordatAdmin open(
+            Path directory, ClusterFile first, EpochHistory history, ClientIdentity identity, Duration timeout) {
         return of(KnownCluster.addressedBy(directory, first, history), identity, timeout);
     }
 

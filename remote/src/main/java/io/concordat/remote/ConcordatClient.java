@@ -10,18 +10,18 @@ import io.concordat.client.MemberStatus;
 import io.concordat.client.internal.Futures;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
-import io.concordat.remote.internal.forming.PeerLookup;
 import io.concordat.services.counter.CounterClient;
 import io.concordat.services.limiter.LimiterClient;
 import io.concordat.services.limiter.LocalLimiter;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockOptions;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +38,11 @@ import org.jspecify.annotations.Nullable;
  * <p>It needs two files that {@code concordat init} has written: {@code client.toml}, its secret identity, and {@code
  * cluster.toml}, the addresses and keys of the nodes. Thread-safe. It connects with the first request, so that a
  * client can start before its cluster. It follows changes of the cluster, and keeps them in the file {@code epochs}
- * beside {@code cluster.toml} if it may write there.
+ * beside {@code cluster.toml} if it may write there. {@link ClientBuilder} connects with further settings.
  */
 public final class ConcordatClient implements AutoCloseable {
+    static final Duration USUAL_TIMEOUT = Duration.ofSeconds(10);
+
     private static final String SERVICES = "main";
     private static final Duration SESSION = Duration.ofSeconds(60);
     private static final Duration SHORTEST_SESSION = Duration.ofSeconds(1);
@@ -51,14 +53,14 @@ public final class ConcordatClient implements AutoCloseable {
     private @Nullable LockClient locks;
     private volatile @Nullable LimiterClient limits;
 
-    ConcordatClient(KnownCluster cluster, ClientFile identity, Duration timeout) {
+    ConcordatClient(KnownCluster cluster, ClientIdentity identity, Duration timeout) {
         this.timeout = timeout;
         this.groups = new ClusterConnection.Groups(cluster, identity, SESSION, timeout);
     }
 
     /** With {@code cluster.toml} in the same directory, and 10 seconds for each call. */
     public static ConcordatClient connect(Path clientFile) {
-        return connect(clientFile, clientFile.resolveSibling(ClusterFile.NAME), Duration.ofSeconds(10));
+        return connect(clientFile, clientFile.resolveSibling(ClusterFile.NAME), USUAL_TIMEOUT);
     }
 
     /**
@@ -69,12 +71,7 @@ public final class ConcordatClient implements AutoCloseable {
      * read
      */
     public static ConcordatClient connect(Path clientFile, Path clusterFile, Duration timeout) {
-        try {
-            ClientFile identity = readIdentity(clientFile, clusterFile);
-            return new ConcordatClient(KnownCluster.read(clusterFile), identity, timeout);
-        } catch (ConfigRefused e) {
-            throw e.asIllegalArgument();
-        }
+        return ClientSource.files(clientFile, clusterFile).open(ConcordatClient::new, Map.of(), timeout);
     }
 
     /**
@@ -88,25 +85,7 @@ public final class ConcordatClient implements AutoCloseable {
      *     cluster in time
      */
     public static ConcordatClient connectToPeers(String peers, Path secretFile, Duration timeout) {
-        try {
-            PeerLookup found = PeerLookup.find(peers, secretFile, timeout);
-            KnownCluster cluster =
-                    new KnownCluster(found.cluster().first(), found.cluster().history(), null);
-            return new ConcordatClient(cluster, found.identity(), timeout);
-        } catch (ConfigRefused e) {
-            throw e.asIllegalArgument();
-        }
-    }
-
-    /** The path of the cluster file is often derived from that of the identity, so one mistake spoils both. */
-    private static ClientFile readIdentity(Path clientFile, Path clusterFile) {
-        try {
-            return ClientFile.read(clientFile);
-        } catch (ConfigRefused e) {
-            throw Files.notExists(clusterFile)
-                    ? new ConfigRefused(e.code(), e.getMessage() + "; there is no file " + clusterFile, e.expected())
-                    : e;
-        }
+        return ClientSource.peers(peers, secretFile).open(ConcordatClient::new, Map.of(), timeout);
     }
 
     /**
@@ -117,14 +96,8 @@ public final class ConcordatClient implements AutoCloseable {
      * @throws IllegalArgumentException for a text that is wrong
      */
     public static ConcordatClient connectWithText(String clientToml, String clusterToml, Duration timeout) {
-        try {
-            return new ConcordatClient(
-                    KnownCluster.of(ClusterFile.parse(clusterToml, "the text of " + ClusterFile.NAME)),
-                    ClientFile.parse(clientToml, "the text of " + ClientFile.NAME),
-                    timeout);
-        } catch (ConfigRefused e) {
-            throw e.asIllegalArgument();
-        }
+        return ClientSource.text(clientToml, ClientFile.NAME, clusterToml)
+                .open(ConcordatClient::new, Map.of(), timeout);
     }
 
     /**

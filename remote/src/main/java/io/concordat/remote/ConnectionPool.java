@@ -2,6 +2,7 @@ package io.concordat.remote;
 
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,16 +23,16 @@ public final class ConnectionPool implements AutoCloseable {
     /** {@code history}: epochs that are verified already. No file is read or written. */
     @SuppressWarnings("exports") // for the other modules of Concordat
     public ConnectionPool(ClusterFile first, EpochHistory history, ClientFile identity) {
-        this(new KnownCluster(first, history, null), identity);
+        this(new KnownCluster(first, history, null), ClientIdentity.of(identity));
     }
 
     /** As above, with the file {@code addresses.toml} of {@code directory}. */
     @SuppressWarnings("exports") // for the other modules of Concordat
     public ConnectionPool(Path directory, ClusterFile first, EpochHistory history, ClientFile identity) {
-        this(KnownCluster.addressedBy(directory, first, history), identity);
+        this(KnownCluster.addressedBy(directory, first, history), ClientIdentity.in(directory, identity));
     }
 
-    private ConnectionPool(KnownCluster cluster, ClientFile identity) {
+    private ConnectionPool(KnownCluster cluster, ClientIdentity identity) {
         this.resources = new ClientResources(cluster, identity, ClientThreads.LOOPS);
     }
 

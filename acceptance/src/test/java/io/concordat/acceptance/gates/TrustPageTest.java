@@ -62,6 +62,7 @@ class TrustPageTest {
                         .forEach(field -> sent.add("Bundle." + field.getName())));
         List.of("index", "proposedNanos", "wallMillis", "bundles").forEach(field -> sent.add("Batch." + field));
         descriptor(HelloWire.Hello.getDescriptor());
+        descriptor(HelloWire.KeyProof.getDescriptor());
         descriptor(HelloWire.Links.getDescriptor());
         descriptor(EnvelopeWire.SignedHeader.getDescriptor());
         descriptor(EnvelopeWire.EnvelopeHeader.getDescriptor());

@@ -67,7 +67,7 @@ final class Modules {
                             "storage",
                             "remote")),
             // Only what a user's service can use.
-            Map.entry("etcd", Set.of("consensus-core", "services")),
+            Map.entry("etcd", Set.of("consensus-core", "net", "services")),
             Map.entry("cli", ALL),
             Map.entry("records", Set.of("consensus-core")));
     private static final Pattern LOCATION = Pattern.compile("/([^/]+)/target/");

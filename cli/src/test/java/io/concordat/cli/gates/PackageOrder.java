@@ -22,7 +22,7 @@ final class PackageOrder {
             "node",
             "restore local forming http member meters directory code process",
             "net",
-            "peer client guest handshake trust frame socket",
+            "peer client guest handshake trust tls certificate frame socket",
             "simulation",
             "shrinking twins restore faults clients cluster monitor world plan byzantine invariants machines"
                     + " network disk cpu time");

@@ -1,10 +1,14 @@
 package io.concordat.spring.internal;
 
 import io.concordat.api.Node;
+import io.concordat.files.TlsSettings;
+import io.concordat.remote.ClientBuilder;
 import io.concordat.remote.ConcordatClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -26,13 +30,19 @@ public final class ClientConfiguration {
     @Bean
     @ConditionalOnMissingBean
     @Conditional(Configured.class)
-    ConcordatClient concordatClient(ClientProperties client, MemberProperties member, List<Node> unusedNodes) {
-        Duration timeout = Objects.requireNonNullElse(client.timeout(), TIMEOUT);
+    ConcordatClient concordatClient(
+            ClientProperties client, MemberProperties member, List<Node> unusedNodes, Environment environment) {
+        ClientBuilder builder = source(client, member).timeout(Objects.requireNonNullElse(client.timeout(), TIMEOUT));
+        settings(client, member, environment).forEach(builder::set);
+        return builder.connect();
+    }
+
+    private static ClientBuilder source(ClientProperties client, MemberProperties member) {
         List<String> peers = client.peers();
         String secret = client.secretFile();
         if (peers != null && secret != null) {
-            return ConcordatClient.connectToPeers(
-                    String.join(",", peers), PropertyPaths.of("concordat.client.secret-file", secret), timeout);
+            return ClientBuilder.peers(
+                    String.join(",", peers), PropertyPaths.of("concordat.client.secret-file", secret));
         }
         String file = client.file();
         String clusterFile = client.clusterFile();
@@ -41,7 +51,19 @@ public final class ClientConfiguration {
         Path cluster = clusterFile == null
                 ? identity.resolveSibling("cluster.toml")
                 : PropertyPaths.of("concordat.client.cluster-file", clusterFile);
-        return ConcordatClient.connect(identity, cluster, timeout);
+        return ClientBuilder.files(identity, cluster);
+    }
+
+    /** The client of a member has the member's certificates, unless it has settings of its own. */
+    private static Map<String, String> settings(
+            ClientProperties client, MemberProperties member, Environment environment) {
+        Map<String, String> byKey = new LinkedHashMap<>();
+        client.settings().forEach((spelling, value) -> byKey.putIfAbsent(MemberProperties.key(spelling), value));
+        boolean ofMember = client.file() == null && client.peers() == null;
+        return byKey.isEmpty() && ofMember
+                ? TlsSettings.of(member.settingsByKey(environment), member.home())
+                        .values()
+                : byKey;
     }
 
     static final class Configured implements Condition {

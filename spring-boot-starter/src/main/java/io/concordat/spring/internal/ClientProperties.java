@@ -2,8 +2,10 @@ package io.concordat.spring.internal;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /** Described in {@code spring-configuration-metadata.json}. A misspelt name stops the start. */
 @ConfigurationProperties(prefix = "concordat.client", ignoreUnknownFields = false)
@@ -12,7 +14,8 @@ record ClientProperties(
         @Nullable String clusterFile,
         @Nullable List<String> peers,
         @Nullable String secretFile,
-        @Nullable Duration timeout) {
+        @Nullable Duration timeout,
+        @DefaultValue Map<String, String> settings) {
     ClientProperties {
         if (file != null && file.isBlank()) {
             throw new IllegalArgumentException("concordat.client.file is empty: name a client.toml");

@@ -80,7 +80,7 @@ record MemberProperties(
         }
     }
 
-    private static String key(String spelling) {
+    static String key(String spelling) {
         return ConfigKeys.all().stream()
                 .map(ConfigKey::name)
                 .filter(name -> withoutSeparators(name).equalsIgnoreCase(withoutSeparators(spelling)))

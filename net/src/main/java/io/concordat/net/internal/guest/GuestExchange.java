@@ -2,6 +2,7 @@ package io.concordat.net.internal.guest;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.error.ErrorCode;
 import io.concordat.net.ClusterSecret;
 import io.concordat.net.ClusterSecret.Direction;
 import io.concordat.net.GuestRefused;
@@ -41,6 +42,10 @@ public final class GuestExchange extends ChannelInboundHandlerAdapter {
                 proof = secret.proof(Direction.QUESTION, own, theirs, question);
                 Endpoint.write(ctx.channel(), Frame.of(Frame.Kind.ADMIN, 0, proof, question));
             } else {
+                RejectReason why = handshake.isSuccess() ? null : ClientHandshake.explain(handshake.cause());
+                if (why != null && why.code() == ErrorCode.WRONG_IDENTITY) {
+                    answer.completeExceptionally(new GuestRefused(why.message()));
+                }
                 fail(ctx, "no TLS handshake with a node of Concordat");
             }
         }

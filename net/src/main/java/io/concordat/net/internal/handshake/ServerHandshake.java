@@ -15,6 +15,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.security.cert.CertificateException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,14 +72,18 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
         done(ctx);
         RejectReason refusal = check(ctx, frame);
         if (refusal != null) {
-            endpoint.counters().refused.increment();
-            if (removedNode) {
-                // It may dial for as long as it runs, and no operator of this node can change that.
-                LOG.debug("refused {}: {}", ctx.channel().remoteAddress(), refusal);
-            } else if (endpoint.counters().mayLog()) {
-                LOG.warn("refused {}: {}", ctx.channel().remoteAddress(), refusal);
-            }
+            report(ctx, refusal);
             Endpoint.writeAndClose(ctx.channel(), refusal.toFrame());
+        }
+    }
+
+    private void report(ChannelHandlerContext ctx, RejectReason refusal) {
+        endpoint.counters().refused.increment();
+        if (removedNode) {
+            // It may dial for as long as it runs, and no operator of this node can change that.
+            LOG.debug("refused {}: {}", ctx.channel().remoteAddress(), refusal);
+        } else if (endpoint.counters().mayLog()) {
+            LOG.warn("refused {}: {}", ctx.channel().remoteAddress(), refusal);
         }
     }
 
@@ -88,6 +93,10 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
         }
         if (frame.kind() != Frame.Kind.HELLO) {
             throw new MalformedException("expected a hello, found " + frame.kind());
+        }
+        RejectReason uncertified = Endpoint.uncertified(ctx.channel(), role.forNodes());
+        if (uncertified != null) {
+            return uncertified;
         }
         Hello theirs = Hello.decode(frame);
         Enrolment enrolment = endpoint.enrolment();
@@ -145,6 +154,8 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof MalformedException || cause instanceof DecoderException) {
             endpoint.counters().malformed.increment();
+        } else if (cause instanceof CertificateException) {
+            report(ctx, new RejectReason(ErrorCode.WRONG_IDENTITY, String.valueOf(cause.getMessage())));
         }
         LOG.debug("closing {}: {}", ctx.channel().remoteAddress(), cause.toString());
         Endpoint.stopReading(ctx.channel());

@@ -57,7 +57,9 @@ public final class CurrentEpoch {
     public synchronized void identity(Ed25519Key key) {
         ownKeys.computeIfAbsent(
                 key.publicKey(),
-                publicKey -> first.tls() ? Security.tls(key, first.trust()) : Security.insecure(publicKey));
+                publicKey -> first.tls()
+                        ? Security.tls(key, first.trust(), first.certificates())
+                        : Security.insecure(publicKey));
         update(enrolment.history());
     }
 

@@ -3,12 +3,14 @@ package io.concordat.net.internal.trust;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Limits;
+import io.concordat.error.ErrorCode;
 import io.concordat.net.SettingValues;
 import io.concordat.net.TlsIdentity;
 import io.concordat.net.WireCounters;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
 import io.concordat.net.internal.legacy.OldReleases;
+import io.concordat.net.internal.tls.CertifiedHandshake;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.concordat.transport.Frame;
@@ -18,18 +20,16 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.ImmediateExecutor;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,34 +125,31 @@ public record Endpoint(
 
     /** Dials a node that must prove one of the {@code pinned} keys, unless the cluster is insecure. */
     public void dial(Channel channel, Set<Bytes> pinned, ChannelHandler first) {
-        TlsIdentity identity = current.identity();
-        open(channel, identity == null ? null : identity.dialling(pinned), ImmediateExecutor.INSTANCE, first);
+        open(channel, (identity, frames) -> identity.dial(channel, pinned, frames), first);
     }
 
     /** Dials whoever listens. Nothing that it sends may be trusted without a proof. */
     public void dialAnyKey(Channel channel, ChannelHandler first) {
-        TlsIdentity identity = current.identity();
-        open(channel, identity == null ? null : identity.diallingAnyKey(), ImmediateExecutor.INSTANCE, first);
+        open(channel, (identity, frames) -> identity.dial(channel, null, frames), first);
     }
 
     /** Accepts a connection; its handshake is computed by {@code handshakes}. */
     public void accept(Channel channel, Executor handshakes, ChannelHandler first) {
-        TlsIdentity identity = current.identity();
-        SSLEngine engine = identity == null ? null : identity.accepting();
-        open(channel, engine, handshakes, first);
+        open(channel, (identity, frames) -> identity.accept(channel, handshakes, frames), first);
     }
 
-    private void open(Channel channel, @Nullable SSLEngine engine, Executor handshakes, ChannelHandler first) {
-        ChannelPipeline pipeline = channel.pipeline();
-        if (engine != null) {
-            SslHandler tls = new SslHandler(engine, handshakes);
+    private void open(Channel channel, BiFunction<TlsIdentity, FrameDecoder, SslHandler> secure, ChannelHandler first) {
+        TlsIdentity identity = current.identity();
+        FrameDecoder frames = new FrameDecoder(limits().helloBytes(), CLIENT_TRUSTED_BYTES);
+        if (identity == null) {
+            channel.pipeline().addLast(frames);
+        } else {
+            SslHandler tls = secure.apply(identity, frames);
             // The handler of the hello has the one timer, which covers TLS too.
             tls.setHandshakeTimeoutMillis(0);
             tls.setCloseNotifyFlushTimeout(500, TimeUnit.MILLISECONDS);
-            pipeline.addLast("tls", tls);
         }
-        pipeline.addLast("frames", new FrameDecoder(limits().helloBytes(), CLIENT_TRUSTED_BYTES));
-        pipeline.addLast("hello", first);
+        channel.pipeline().addLast("hello", first);
     }
 
     /** Ends the handshake: frames may be longer, and go to {@code next}. On the event loop. */
@@ -162,8 +159,20 @@ public record Endpoint(
         ctx.pipeline().replace(hello, "established", next);
     }
 
-    /** The key proved in the TLS handshake; empty without TLS. */
+    /** Why the certificates of an accepted connection do not suffice; null if they do. */
+    public static @Nullable RejectReason uncertified(Channel channel, boolean member) {
+        return CertifiedHandshake.of(channel)
+                .map(handshake -> handshake.refusal(member))
+                .map(why -> new RejectReason(ErrorCode.WRONG_IDENTITY, why))
+                .orElse(null);
+    }
+
+    /** The key that the other side has proved on this connection; empty without TLS. */
     public static Optional<Bytes> provenKey(Channel channel) {
+        Optional<CertifiedHandshake> certified = CertifiedHandshake.of(channel).filter(CertifiedHandshake::agreed);
+        if (certified.isPresent()) {
+            return certified.get().provenKey();
+        }
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         return tls == null ? Optional.empty() : TlsIdentity.provenKey(tls);
     }

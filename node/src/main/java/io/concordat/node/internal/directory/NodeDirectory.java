@@ -13,6 +13,8 @@ import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ClusterFile.NodeEntry;
@@ -20,10 +22,12 @@ import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.HeapBudget;
 import io.concordat.files.NodeFile;
+import io.concordat.files.TlsSettings;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.NettyTransport;
 import io.concordat.net.Security;
 import io.concordat.net.Security.PinnedTrust;
+import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.FirstConfiguration;
 import io.concordat.node.internal.code.MachineCatalog;
@@ -135,8 +139,26 @@ public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
         }
     }
 
+    /** Reads the files that {@code tls.*} name; null if there are none. Throws {@link ConfigRefused}. */
+    public @Nullable TlsCertificates certificates() {
+        TlsCertificates certificates =
+                TlsSettings.of(own.settings().values(), home).forMember();
+        TlsSettings.refuseUnused(epochs.first(), certificates);
+        return certificates;
+    }
+
+    /** The node's client, for use while the node does not run. Throws {@link ConfigRefused}. */
+    public ClientIdentity client() {
+        return new ClientIdentity(ClientFile.read(home.resolve(ClientFile.NAME)), certificates());
+    }
+
     /** The transport of epoch 0, with the key and the ports that this node has now. */
-    public NettyTransport transport(Configuration first, MachineCatalog machines, NodeKeys keys, boolean migrated) {
+    public NettyTransport transport(
+            Configuration first,
+            MachineCatalog machines,
+            NodeKeys keys,
+            @Nullable TlsCertificates certificates,
+            boolean migrated) {
         ClusterFile cluster = epochs.first();
         ClusterMember self = self(epochs.known());
         Ed25519Key key = keys.of(self, epochs.known().epoch());
@@ -147,7 +169,7 @@ public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
             members.put(other.node(), other.publicKey());
         }
         PinnedTrust trust = new PinnedTrust(members, new TreeSet<>(cluster.clients()), new TreeSet<>(cluster.admins()));
-        Security security = cluster.tls() ? Security.tls(key, trust) : Security.insecure(key.publicKey());
+        Security security = cluster.tls() ? Security.tls(key, trust, certificates) : Security.insecure(key.publicKey());
         SortedMap<String, String> agreed = cluster.agreed();
         agreed.put(NettyTransport.ENGINE, cluster.revision() + (migrated ? OriginFile.REVISION_SUFFIX : ""));
         agreed.put(NettyTransport.MACHINES, epochs.known().epoch() == 0 ? versions(first, machines) : "none");

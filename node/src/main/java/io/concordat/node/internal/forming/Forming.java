@@ -11,7 +11,9 @@ import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.files.TlsSettings;
 import io.concordat.net.GuestTransport;
+import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.directory.InitialLimits;
@@ -35,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +50,7 @@ public final class Forming implements AutoCloseable {
     private final FormingPlan plan;
     private final ClusterFile draft;
     private final FormingDirectory directory;
+    private final @Nullable TlsCertificates certificates;
     private final GuestTransport transport;
     private final FormingRules rules;
     private final Joining joining;
@@ -62,7 +66,8 @@ public final class Forming implements AutoCloseable {
                 plan.founders().stream().map(Peer::name).toList(), plan.self().name(), own, plan.cluster());
         this.progress = new FormingProgress(plan.self().name() + " has no cluster yet");
         this.joining = new Joining(plan, own, machines, progress);
-        this.transport = new GuestTransport(plan.secret(), directory.key());
+        this.certificates = TlsSettings.of(plan.own(), directory.home()).forMember();
+        this.transport = new GuestTransport(plan.secret(), directory.key(), certificates);
     }
 
     /** Checks the plan, locks the directory and opens the port. Throws {@link ConfigRefused}. */
@@ -194,7 +199,7 @@ public final class Forming implements AutoCloseable {
         FormingAnswer.Formed cluster = found;
         if (own(cluster).isEmpty()) {
             try {
-                cluster = joining.join(found, directory.home());
+                cluster = joining.join(found, directory.home(), certificates);
             } catch (ClientException e) {
                 progress.waitsFor("it cannot join cluster " + found.first().id().toHex() + ": " + e.getMessage());
                 return false;

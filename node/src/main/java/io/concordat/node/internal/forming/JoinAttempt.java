@@ -10,14 +10,17 @@ import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.AddressOverrides;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClientIdentity;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.HeapBudget;
 import io.concordat.files.NewMember;
 import io.concordat.files.NodeFile;
+import io.concordat.files.TlsSettings;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
+import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.Invitations;
 import io.concordat.node.internal.directory.InitialLimits;
@@ -51,6 +54,7 @@ public final class JoinAttempt {
     private final Path directory;
     private final Duration timeout;
     private final int node;
+    private @Nullable TlsCertificates certificates;
 
     public JoinAttempt(TokenContents token, Path directory, Duration timeout) {
         this.token = token;
@@ -89,6 +93,11 @@ public final class JoinAttempt {
     private Settings checked(Map<String, String> settings) {
         TreeMap<String, String> own = new TreeMap<>(settings);
         ConfigKeys.check(own, ConfigKey.Scope.NODE, NodeFile.NAME);
+        // The directory is still empty, so a relative path cannot begin there.
+        TlsSettings tls = TlsSettings.of(own, TlsSettings.WORKING_DIRECTORY);
+        tls = tls.values().isEmpty() ? TlsSettings.ofEnvironment() : tls;
+        own.putAll(tls.values());
+        certificates = tls.forMember();
         InitialLimits.addToNode(own);
         Configuration agreed = token.configuration();
         HeapBudget.check(agreed.settings(), agreed.groups().size(), ConfigKeys.bytes(Settings.of(own), "jvm.heap"));
@@ -220,7 +229,7 @@ public final class JoinAttempt {
             if (!(Futures.cause(e) instanceof ClientException cause)) {
                 throw e;
             }
-            if (cause.code() != ErrorCode.WRONG_IDENTITY) {
+            if (cause.code() != ErrorCode.WRONG_IDENTITY || TlsCertificates.causes(cause.getMessage())) {
                 return cause;
             }
             // The clocks of the members decide, and this one may differ.
@@ -256,6 +265,7 @@ public final class JoinAttempt {
     }
 
     private ConcordatAdmin connect(ClientFile identity) {
-        return ConcordatAdmin.open(directory, token.first(), token.history(), identity, timeout);
+        return ConcordatAdmin.open(
+                directory, token.first(), token.history(), new ClientIdentity(identity, certificates), timeout);
     }
 }

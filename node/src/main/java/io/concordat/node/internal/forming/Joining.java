@@ -12,10 +12,12 @@ import io.concordat.client.MemberProgress;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClientIdentity;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.HeapBudget;
 import io.concordat.files.HostAddress;
+import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.remote.ConcordatAdmin;
@@ -55,9 +57,10 @@ final class Joining {
      * Returns the cluster with this node in it. After a {@link ClientException} the call may be repeated. Throws {@link
      * ConfigRefused}, before anything is changed, if this node could not run the cluster's configuration.
      */
-    FormingAnswer.Formed join(FormingAnswer.Formed cluster, Path home) {
-        ClientFile identity = new ClientFile(
+    FormingAnswer.Formed join(FormingAnswer.Formed cluster, Path home, @Nullable TlsCertificates certificates) {
+        ClientFile administrator = new ClientFile(
                 cluster.reading(plan.secret()).administrator(cluster.first().id()), true);
+        ClientIdentity identity = new ClientIdentity(administrator, certificates);
         try (ConcordatAdmin admin = ConcordatAdmin.open(home, cluster.first(), cluster.history(), identity, TIMEOUT)) {
             requireAble(progress.resultOf(admin.changes().configuration(TIMEOUT)));
             int replaced = predecessor(progress.resultOf(admin.changes().members(TIMEOUT)), admin.history());

@@ -6,6 +6,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClientException;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKeys;
 import io.concordat.net.ClusterSecret;
@@ -108,7 +109,8 @@ public final class SecretHolder implements AutoCloseable {
 
     private void promote(Path marker) {
         int node = epochs.self().node();
-        ClientFile identity = new ClientFile(administrator, true);
+        ClientIdentity identity =
+                new ClientIdentity(new ClientFile(administrator, true), epochs.transport.certificates());
         try (ConcordatAdmin admin =
                 ConcordatAdmin.open(epochs.directory.home(), first, epochs.known(), identity, ATTEMPT)) {
             boolean stays = epochs.directory.own().settings().flag(FormSettings.LEARNER, false);

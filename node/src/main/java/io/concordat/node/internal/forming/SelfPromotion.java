@@ -6,8 +6,10 @@ import io.concordat.change.internal.Invitation;
 import io.concordat.client.ClientException;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
+import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.runtime.internal.OwnedThreads;
 import java.nio.file.Path;
@@ -35,7 +37,8 @@ public final class SelfPromotion implements AutoCloseable {
     }
 
     /** Null if {@code node} has no such right. */
-    public static @Nullable SelfPromotion start(int node, Path home, ClusterFile first, EpochHistory history) {
+    public static @Nullable SelfPromotion start(
+            int node, Path home, ClusterFile first, EpochHistory history, @Nullable TlsCertificates certificates) {
         Configuration newest = history.configuration();
         Invitation right = new Invitation(node, 0, true);
         if (newest == null
@@ -44,8 +47,10 @@ public final class SelfPromotion implements AutoCloseable {
         }
         try {
             ClientFile identity = ClientFile.read(home.resolve(ClientFile.NAME));
-            SelfPromotion promotion =
-                    new SelfPromotion(ConcordatAdmin.open(home, first, history, identity, ATTEMPT), identity, right);
+            SelfPromotion promotion = new SelfPromotion(
+                    ConcordatAdmin.open(home, first, history, new ClientIdentity(identity, certificates), ATTEMPT),
+                    identity,
+                    right);
             promotion.thread.start();
             return promotion;
         } catch (ConfigRefused e) {

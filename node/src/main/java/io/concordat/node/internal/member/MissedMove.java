@@ -3,7 +3,6 @@ package io.concordat.node.internal.member;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.internal.Futures;
-import io.concordat.files.ClientFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.FileErrors;
@@ -28,12 +27,8 @@ public final class MissedMove {
         if (known.roster().members().size() == 1) {
             return false;
         }
-        try (ConcordatAdmin client = ConcordatAdmin.open(
-                directory.home(),
-                directory.epochs().file(),
-                known,
-                ClientFile.read(directory.home().resolve(ClientFile.NAME)),
-                SEARCH)) {
+        try (ConcordatAdmin client =
+                ConcordatAdmin.open(directory.home(), directory.epochs().file(), known, directory.client(), SEARCH)) {
             Futures.await(client.changes().refresh(SEARCH), SEARCH);
             EpochHistory newest = client.history();
             ClusterMember before = directory.self(known);

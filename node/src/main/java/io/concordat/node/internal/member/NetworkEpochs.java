@@ -16,6 +16,7 @@ import io.concordat.net.NettyTransport;
 import io.concordat.node.RunningNode;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.directory.NodeDirectory;
+import io.concordat.node.internal.meters.CertificateGauges;
 import io.concordat.node.internal.meters.DiskSpace;
 import io.concordat.node.internal.meters.NodeGauge;
 import io.concordat.services.Services;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The epochs of a {@link RunningNode}: its connections and its directory follow them. */
@@ -123,7 +125,7 @@ public final class NetworkEpochs extends NodeEpochs {
     @Override
     List<NodeGauge> gauges() {
         long reserve = ConfigKeys.bytes(directory.own().settings(), "disk.reserve");
-        return List.of(
+        List<NodeGauge> always = List.of(
                 new NodeGauge("disk.free.bytes", "usable space on the file system of the data", () -> {
                     DiskSpace disk = DiskSpace.of(directory.home().resolve(NodeFile.DATA), reserve);
                     return disk.known() ? disk.free() : Double.NaN;
@@ -137,6 +139,8 @@ public final class NetworkEpochs extends NodeEpochs {
                         "connected.voters",
                         "voters that this node is connected to, with itself",
                         transport::connectedVoters));
+        return Stream.concat(always.stream(), CertificateGauges.of(transport).stream())
+                .toList();
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.MemberStatus;
 import io.concordat.error.ErrorCode;
-import io.concordat.files.ClientFile;
+import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.node.internal.directory.NodeDirectory;
@@ -22,9 +22,9 @@ public final class OtherMembers {
 
     /** Why the cluster may still serve without this member; null if nothing says so, or it cannot ask. */
     public static @Nullable String signOfService(NodeDirectory directory) {
-        ClientFile identity;
+        ClientIdentity identity;
         try {
-            identity = ClientFile.read(directory.home().resolve(ClientFile.NAME));
+            identity = directory.client();
         } catch (ConfigRefused missingOrDamaged) {
             return null;
         }

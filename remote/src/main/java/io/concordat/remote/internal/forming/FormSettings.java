@@ -1,6 +1,7 @@
 package io.concordat.remote.internal.forming;
 
 import io.concordat.files.ConfigRefused;
+import io.concordat.files.EnvironmentSettings;
 import io.concordat.files.NodeFile;
 import io.concordat.runtime.internal.SavedText;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ public final class FormSettings {
     public static final String PEERS_VARIABLE = "CONCORDAT_PEERS";
     public static final String SELF_VARIABLE = "CONCORDAT_SELF";
     public static final String SECRET_VARIABLE = "CONCORDAT_SECRET_FILE";
-    public static final String SETTINGS_VARIABLE = "CONCORDAT_SETTINGS";
+    public static final String SETTINGS_VARIABLE = EnvironmentSettings.VARIABLE;
 
     private FormSettings() {}
 
@@ -44,17 +45,7 @@ public final class FormSettings {
         }
         if (forms(given) || forms(all)) {
             put(all, SECRET_FILE, environment.get(SECRET_VARIABLE));
-            for (String setting : SavedText.withoutMarks(environment.getOrDefault(SETTINGS_VARIABLE, ""))
-                    .strip()
-                    .split("\\s+", -1)) {
-                int equals = setting.indexOf('=');
-                if (equals > 0) {
-                    all.put(setting.substring(0, equals), setting.substring(equals + 1));
-                } else if (!setting.isEmpty()) {
-                    throw ConfigRefused.usage(
-                            SETTINGS_VARIABLE + " has '" + setting + "'", "KEY=VALUE, separated by white space");
-                }
-            }
+            all.putAll(EnvironmentSettings.read(environment));
         }
         all.putAll(given);
         return all;

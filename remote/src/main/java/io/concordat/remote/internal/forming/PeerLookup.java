@@ -13,6 +13,7 @@ import io.concordat.net.ClusterSecret;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.GuestRefused;
 import io.concordat.net.GuestTransport;
+import io.concordat.net.internal.certificate.TlsCertificates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster that was found by its peers and its secret.
@@ -89,12 +91,14 @@ public record PeerLookup(FormingAnswer.Formed cluster, ClientFile identity) {
      * Asks until a peer has a cluster. Throws {@link ConfigRefused} for a wrong list or file, and {@link
      * ClientException}: WRONG_IDENTITY if the peers that answer refuse the secret, NO_QUORUM after {@code timeout}.
      */
-    public static PeerLookup find(String peers, Path secretFile, Duration timeout) {
+    public static PeerLookup find(
+            String peers, Path secretFile, @Nullable TlsCertificates certificates, Duration timeout) {
         List<Peer> all = Peer.parseList(peers);
         ClusterSecret secret = readSecret(secretFile);
         Map<Peer, FormingAnswer> answers = new ConcurrentHashMap<>();
         CompletableFuture<FormingAnswer.Formed> found = new CompletableFuture<>();
-        try (GuestTransport transport = new GuestTransport(secret, Ed25519Key.generate(new SecureRandom()))) {
+        try (GuestTransport transport =
+                new GuestTransport(secret, Ed25519Key.generate(new SecureRandom()), certificates)) {
             // Not earlier: a busy machine takes seconds to load the classes of TLS.
             long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
             while (true) {
@@ -126,7 +130,9 @@ public record PeerLookup(FormingAnswer.Formed cluster, ClientFile identity) {
                 } else if (refused || deadline - System.nanoTime() <= 0) {
                     String why = "no cluster was found: " + reasons(all, answers);
                     throw refused
-                            ? new ClientException(ErrorCode.WRONG_IDENTITY, Advice.with(why, WITHOUT_SECRET))
+                            ? new ClientException(
+                                    ErrorCode.WRONG_IDENTITY,
+                                    TlsCertificates.causes(why) ? why : Advice.with(why, WITHOUT_SECRET))
                             : new ClientException(ErrorCode.NO_QUORUM, why);
                 }
             }

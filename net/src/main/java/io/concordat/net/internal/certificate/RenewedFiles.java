@@ -1,0 +1,76 @@
+package io.concordat.net.internal.certificate;
+
+import io.concordat.error.internal.Causes;
+import io.concordat.net.internal.certificate.CredentialFiles.Contents;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What is made of the newest usable state of some files. A renewal replaces one file after the other; until they fit
+ * together, the last good value stays. It compares contents, so it also notices a swapped link. Thread-safe.
+ */
+public final class RenewedFiles<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(RenewedFiles.class);
+
+    private final String owner;
+    private final CredentialFiles files;
+    private final Use<T> use;
+    private Contents seen;
+    /** Offered again at each look, because a certificate may become valid while its file stays the same. */
+    private @Nullable TlsCredentials waiting;
+
+    private String reported = "";
+    private volatile T current;
+
+    /** Throws for credentials that must not come into use. */
+    @FunctionalInterface
+    public interface Use<T> {
+        T of(TlsCredentials credentials) throws IOException;
+    }
+
+    /** {@code owner} is for the log. Throws if the files cannot be used. */
+    public RenewedFiles(String owner, CredentialFiles files, Use<T> use) throws IOException {
+        this.owner = owner;
+        this.files = files;
+        this.use = use;
+        this.seen = files.read();
+        this.current = use.of(seen.parse());
+    }
+
+    /** Never blocks. */
+    public T current() {
+        return current;
+    }
+
+    /** Reads the files. */
+    public synchronized T refresh() {
+        try {
+            Contents now = files.read();
+            if (!now.equals(seen)) {
+                seen = now;
+                waiting = null;
+                waiting = now.parse();
+            }
+            TlsCredentials next = waiting;
+            if (next != null) {
+                current = use.of(next);
+                waiting = null;
+                reported = "";
+                LOG.info("The TLS files of {} have changed. New connections use them, with {}.", owner, next);
+            }
+        } catch (IOException e) {
+            String why = Causes.plain(e);
+            if (!why.equals(reported)) {
+                reported = why;
+                LOG.warn(
+                        "The changed TLS files of {} cannot be used: {}. The earlier ones stay in use."
+                                + " Complete the renewal before their certificate expires.",
+                        owner,
+                        why);
+            }
+        }
+        return current;
+    }
+}
