@@ -2,6 +2,7 @@ package io.concordat;
 
 import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
+import io.concordat.change.internal.MachineOfType;
 import io.concordat.change.internal.MachineVersions;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -16,6 +17,7 @@ import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -127,6 +129,23 @@ public final class NodeBuilder {
     }
 
     /**
+     * Hosts a type of state machine: {@code hostType("tenant", name -> new Tenant())}. An administrator then creates
+     * and removes groups of this type while the node runs, with {@code ConcordatAdmin.createGroups}. A member of a
+     * cluster in which the type is registered does not start without it.
+     *
+     * <p>A further call with the same type adds a newer {@linkplain StateMachine#version version}. All groups of a
+     * type run the same version.
+     *
+     * @param machines gets the name of a group and returns a new machine, whenever the supplier of {@link
+     *     #host(String, Supplier)} would be called. At the start it also gets the name of the type, for a machine that
+     *     is asked only for its version
+     */
+    public NodeBuilder hostType(String type, Function<String, StateMachine> machines) {
+        this.machines.merge(type, new MachineOfType(type, machines), MachineVersions::append);
+        return this;
+    }
+
+    /**
      * Sets a setting by its name in {@code concordat config docs}, such as {@code client.timeout}. For a member of a
      * cluster, only settings of {@code node.toml} are allowed; those of {@code cluster.toml} must be equal on all
      * members.
@@ -162,8 +181,9 @@ public final class NodeBuilder {
      */
     public Node start() throws StartRefused {
         Path member = alone ? null : home;
-        if (member == null && machines.isEmpty()) {
-            throw new IllegalStateException("nothing to replicate: mount a state machine with host(name, machine)");
+        if (member == null && MachineOfType.groupsAmong(machines).isEmpty()) {
+            throw new IllegalStateException("nothing to replicate: mount a state machine with host(name, machine)"
+                    + (machines.isEmpty() ? "" : "; a group of one needs one beside its types"));
         }
         if (opensPorts && (!alone || home == null)) {
             throw new IllegalStateException(

@@ -9,6 +9,7 @@ import io.concordat.cli.bench.BenchCommand;
 import io.concordat.cli.bench.YardstickCommand;
 import io.concordat.cli.change.ClientCommands;
 import io.concordat.cli.change.ConfigCommand;
+import io.concordat.cli.change.GroupCommands;
 import io.concordat.cli.change.JoinCommand;
 import io.concordat.cli.change.MemberCommands;
 import io.concordat.cli.change.UpgradeCommand;
@@ -241,6 +242,7 @@ public final class Main implements Runnable {
         all.put("health", HealthCommand.class);
         all.put("member", MemberCommands.class);
         all.put("join", JoinCommand.class);
+        all.put("group", GroupCommands.class);
         all.put("client", ClientCommands.class);
         all.put("upgrade", UpgradeCommand.class);
         all.put("leader", LeaderCommand.class);

@@ -48,6 +48,7 @@ public final class ClientGroup implements Group {
     /** {@code timeToLive} is asked whenever a session is opened. */
     public ClientGroup(String name, ClusterClient client, Supplier<Duration> timeToLive, Duration timeout) {
         this.name = name;
+        client.core.context.groupName = name;
         this.client = client;
         this.sessions = new SharedSession(client.core.context, client.core.sessions, timeToLive);
         this.timeout = timeout;

@@ -19,6 +19,7 @@ import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.UserCode;
 import io.concordat.client.internal.change.CommonVersions;
 import io.concordat.client.internal.change.FirstMove;
+import io.concordat.client.internal.change.GroupEdits;
 import io.concordat.client.internal.change.Poll;
 import io.concordat.client.internal.change.RunningChange;
 import io.concordat.client.internal.change.Survey;
@@ -211,9 +212,10 @@ public final class ClusterChanges {
         return result;
     }
 
-    /** Adds what follows from the removal of a member, whichever call has removed it. */
+    /** Adds what follows from a removed member or a new group, whichever call has made the edit. */
     private Configuration completed(Configuration before, Configuration edited, EpochHistory history) {
-        Configuration ended = Succession.ended(before.roster(), edited, history);
+        Configuration ended =
+                Succession.ended(before.roster(), GroupEdits.withFloors(edited, context.clock.wallMillis()), history);
         return Invitation.tidied(
                 MemberKeys.withoutThoseOfRemoved(before, MemberKeys.attributed(before, ended, clientKeys)));
     }
@@ -394,7 +396,7 @@ public final class ClusterChanges {
      * the room that they have: {@code limits.state-bytes} is lowered in the same change.
      */
     public CompletableFuture<Configuration> addGroup(String name, List<String> services, Duration timeout) {
-        return adding((next, survey) -> withGroup(next, name, services, new CommonVersions(survey)), timeout);
+        return adding((next, survey) -> GroupEdits.added(next, name, services, new CommonVersions(survey)), timeout);
     }
 
     /** Adds all groups in one step, each as {@link #addGroup} without services. */
@@ -402,11 +404,29 @@ public final class ClusterChanges {
         BiFunction<Configuration, Survey, Configuration> add = (next, survey) -> {
             Configuration edited = next;
             for (String name : names) {
-                edited = withGroup(edited, name, List.of(), new CommonVersions(survey));
+                edited = GroupEdits.added(edited, name, List.of(), new CommonVersions(survey));
             }
             return edited;
         };
         return adding(add, timeout);
+    }
+
+    /**
+     * Creates groups of a type that the members {@linkplain io.concordat.NodeBuilder#hostType host}, all in one step.
+     * The first call for a type registers it, also without names, and needs all voters. Later calls need only a quorum.
+     * The heap is divided as for {@link #addGroup}.
+     */
+    public CompletableFuture<Configuration> createGroups(String type, List<String> names, Duration timeout) {
+        List<String> wanted = List.copyOf(names);
+        return adding((next, survey) -> GroupEdits.created(next, type, wanted, new CommonVersions(survey)), timeout);
+    }
+
+    /**
+     * Removes groups in one step, and all members delete their data. It needs only a quorum. A name that no group has
+     * is ignored. The first group, {@code main}, cannot be removed.
+     */
+    public CompletableFuture<Configuration> removeGroups(List<String> names, Duration timeout) {
+        return change(GroupEdits.removal(List.copyOf(names)), timeout);
     }
 
     /** Only the nodes know their heaps, so the present limits are tried first. */
@@ -425,29 +445,6 @@ public final class ClusterChanges {
                             add.apply(next, survey), next.groups().size()),
                     Duration.ofNanos(deadline - context.now()));
         }));
-    }
-
-    private static Configuration withGroup(
-            Configuration next, String name, List<String> services, CommonVersions versions) {
-        GroupDefinition known = next.group(name).orElse(null);
-        if (known != null) {
-            if (!known.services().containsAll(services)) {
-                throw new IllegalArgumentException(
-                        "the group '" + name + "' already exists, but lacks some of the services " + services);
-            }
-            return next;
-        }
-        if (!name.matches("[A-Za-z0-9._-]{1,64}")) {
-            throw new IllegalArgumentException(
-                    "'" + name + "' cannot be the name of a group; a name has up to 64 letters, digits, dots,"
-                            + " underscores and hyphens");
-        }
-        int id = 1 + next.groups().stream().mapToInt(GroupDefinition::id).max().orElse(0);
-        List<String> mounted = services.stream().distinct().toList();
-        List<String> chosen = mounted.isEmpty()
-                ? List.of(versions.ofMachine(name, null))
-                : mounted.stream().map(each -> versions.ofService(each, null)).toList();
-        return next.withGroup(new GroupDefinition(id, name, mounted, chosen, next.epoch()));
     }
 
     /** Mounts those of {@code services} that {@code group} does not have yet. */

@@ -47,6 +47,11 @@ public final class ClusterClient implements AutoCloseable {
         this.core = new ClientCore(setup, Objects.requireNonNull(epochs));
     }
 
+    /** The number of its group. */
+    public int group() {
+        return core.context.setup.group();
+    }
+
     /** The newest epoch that this client has verified. */
     public long epoch() {
         return core.epoch();

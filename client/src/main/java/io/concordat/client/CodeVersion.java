@@ -9,6 +9,7 @@ import java.util.List;
 /**
  * The versions of one service or state machine of a group, at one node.
  *
+ * @param group its name; or that of a type, which stands for all its groups
  * @param service empty for a program's state machine
  * @param active the version that executes commands
  * @param available the versions that the node has, oldest first
@@ -20,7 +21,14 @@ public record CodeVersion(String group, String service, String active, List<Stri
 
     static List<CodeVersion> allOf(Configuration configuration, Abilities node) {
         List<CodeVersion> all = new ArrayList<>();
+        configuration
+                .types()
+                .forEach((type, version) -> all.add(
+                        new CodeVersion(type, "", version, node.machines().getOrDefault(type, List.of()))));
         for (GroupDefinition group : configuration.groups()) {
+            if (configuration.typeOf(group).isPresent()) {
+                continue;
+            }
             boolean machine = group.services().isEmpty();
             for (int i = 0; i < group.versions().size(); i++) {
                 String service = machine ? "" : group.services().get(i);

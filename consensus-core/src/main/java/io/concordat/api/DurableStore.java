@@ -59,6 +59,13 @@ public interface DurableStore {
     void delete(String checkpoint) throws IOException;
 
     /**
+     * The group was removed, and the engine has emptied the working state and deleted all checkpoints. This is the last
+     * call for that group, so the store may close itself and delete its files. It is repeated if the node stops before
+     * the removal is complete. A new group with the same name starts after it.
+     */
+    default void removed() throws IOException {}
+
+    /**
      * Equal states have equal summaries, however they came about. It is part of the state hash.
      *
      * @param digest a collision-resistant hash of all data

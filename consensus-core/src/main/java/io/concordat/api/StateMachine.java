@@ -156,9 +156,10 @@ public interface StateMachine {
      * The state comes from a backup or from a recovered member, so later commands of the old cluster may be lost. Raise
      * each counter whose values must never repeat, such as fences or ids, to at least {@code floor}. Called once on all
      * replicas, after all sessions have ended and before the first command. A group or service that is added to a
-     * restored cluster later gets the call too: the lost cluster may have had it. An exception stops the replica.
+     * restored cluster later gets the call too: the lost cluster may have had it. So does a group that is created after
+     * any group was removed, because it may have the name of that group. An exception stops the replica.
      *
-     * @param floor the wall clock of the restore, in microseconds since 1970; equal on all replicas
+     * @param floor the wall clock of the restore or the creation, in microseconds since 1970; equal on all replicas
      */
     default void restored(long floor) {}
 

@@ -6,17 +6,22 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.ConfigurationEntries;
+import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.GroupRegistry;
 import io.concordat.change.internal.RightsTable;
 import io.concordat.change.internal.RightsTable.Grant;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +37,14 @@ public final class Configuration {
     private static final int FORMAT = 1;
     private static final Bytes DOMAIN = Bytes.utf8("concordat/configuration/1\n");
 
+    /**
+     * Each group of a node decodes each configuration several times and keeps it, and a configuration lists all
+     * groups. So they share the objects, or time and heap would be quadratic.
+     */
+    private static final AtomicReferenceArray<@Nullable Configuration> RECENT = new AtomicReferenceArray<>(4);
+
     private final Content content;
+    private final int[] numbers;
     private final Bytes encoded;
     private final Hash digest;
 
@@ -44,7 +56,8 @@ public final class Configuration {
             List<EnrolledClient> clients,
             List<GroupDefinition> groups,
             Settings settings,
-            RightsTable rights) {
+            RightsTable rights,
+            GroupRegistry registry) {
         Content {
             clients = clients.stream()
                     .sorted(Comparator.comparing(EnrolledClient::key))
@@ -59,6 +72,7 @@ public final class Configuration {
                     "the client", clients.stream().map(EnrolledClient::name).filter(n -> !n.isEmpty()));
             Fields.requireDistinct("the group number", groups.stream().map(GroupDefinition::id));
             Fields.requireDistinct("the group", groups.stream().map(GroupDefinition::name));
+            registry = registry.among(numbers(groups));
             if (epoch < 0 || revision < 1) {
                 throw new IllegalArgumentException("epoch " + epoch + " with engine revision " + revision);
             }
@@ -67,7 +81,9 @@ public final class Configuration {
 
     private Configuration(Content content) {
         this.content = content;
-        SortedMap<String, String> entries = new ConfigurationEntries(content.settings, content.rights).encode();
+        this.numbers = content.groups.stream().mapToInt(GroupDefinition::id).toArray();
+        SortedMap<String, String> entries =
+                new ConfigurationEntries(content.settings, content.rights, content.registry).encode();
         ByteWriter out = new ByteWriter(2_048)
                 .u8(FORMAT)
                 .u64(content.epoch)
@@ -90,7 +106,8 @@ public final class Configuration {
             List<GroupDefinition> groups,
             Settings settings,
             int revision) {
-        return new Configuration(new Content(0, revision, 0, roster, clients, groups, settings, RightsTable.NONE));
+        return new Configuration(
+                new Content(0, revision, 0, roster, clients, groups, settings, RightsTable.NONE, GroupRegistry.NONE));
     }
 
     public long epoch() {
@@ -120,11 +137,47 @@ public final class Configuration {
     }
 
     public Optional<GroupDefinition> group(int id) {
-        return groups().stream().filter(group -> group.id() == id).findFirst();
+        int at = Arrays.binarySearch(numbers, id);
+        return at < 0 ? Optional.empty() : Optional.of(groups().get(at));
     }
 
     public Optional<GroupDefinition> group(String name) {
         return groups().stream().filter(group -> group.name().equals(name)).findFirst();
+    }
+
+    /** The highest number that a group has ever had. Numbers are not used again, but names may be. */
+    public int lastGroup() {
+        return Math.max(
+                content.registry.lastGroup(),
+                groups().isEmpty() ? 0 : groups().get(groups().size() - 1).id());
+    }
+
+    /** Whether the group with this number has existed, and was removed. */
+    public boolean hasRemoved(int group) {
+        return groupFloor() > 0
+                && group >= 0
+                && group <= lastGroup()
+                && group(group).isEmpty();
+    }
+
+    /** The registered types of state machines, each with the version that all its groups run. */
+    public SortedMap<String, String> types() {
+        return content.registry.types();
+    }
+
+    /** Empty for a group of services, and for one whose state machine is hosted under the name of the group. */
+    public Optional<String> typeOf(GroupDefinition group) {
+        return Optional.of(content.registry.of(group.id()).type()).filter(type -> !type.isEmpty());
+    }
+
+    /** The index after which the log of {@code group} has begun; 0 unless an earlier group may have had its name. */
+    public long floorOf(GroupDefinition group) {
+        return content.registry.of(group.id()).floor();
+    }
+
+    /** The lowest {@linkplain #floorOf floor} of a new group. It is above the log indexes of all removed groups. */
+    public long groupFloor() {
+        return content.registry.floor();
     }
 
     /** Defaults are written out, so that a later release cannot change them. */
@@ -147,17 +200,41 @@ public final class Configuration {
     /** The same configuration for the next epoch. */
     public Configuration next() {
         return new Configuration(new Content(
-                epoch() + 1, revision(), lastNode(), roster(), clients(), groups(), settings(), content.rights));
+                epoch() + 1,
+                revision(),
+                lastNode(),
+                roster(),
+                clients(),
+                groups(),
+                settings(),
+                content.rights,
+                content.registry));
     }
 
     public Configuration withRevision(int revision) {
-        return new Configuration(
-                new Content(epoch(), revision, lastNode(), roster(), clients(), groups(), settings(), content.rights));
+        return new Configuration(new Content(
+                epoch(),
+                revision,
+                lastNode(),
+                roster(),
+                clients(),
+                groups(),
+                settings(),
+                content.rights,
+                content.registry));
     }
 
     public Configuration withRoster(Roster roster) {
-        return new Configuration(
-                new Content(epoch(), revision(), lastNode(), roster, clients(), groups(), settings(), content.rights));
+        return new Configuration(new Content(
+                epoch(),
+                revision(),
+                lastNode(),
+                roster,
+                clients(),
+                groups(),
+                settings(),
+                content.rights,
+                content.registry));
     }
 
     public Configuration withProtocol(String protocol) {
@@ -182,8 +259,8 @@ public final class Configuration {
     /** A key keeps its rights, unless it is left out or becomes an administrator's. */
     public Configuration withClients(List<EnrolledClient> clients) {
         RightsTable kept = content.rights.retaining(restrictable(clients));
-        return new Configuration(
-                new Content(epoch(), revision(), lastNode(), roster(), clients, groups(), settings(), kept));
+        return new Configuration(new Content(
+                epoch(), revision(), lastNode(), roster(), clients, groups(), settings(), kept, content.registry));
     }
 
     private static Set<Bytes> restrictable(List<EnrolledClient> clients) {
@@ -246,22 +323,100 @@ public final class Configuration {
     }
 
     private Configuration with(RightsTable rights) {
-        return new Configuration(
-                new Content(epoch(), revision(), lastNode(), roster(), clients(), groups(), settings(), rights));
+        return new Configuration(new Content(
+                epoch(), revision(), lastNode(), roster(), clients(), groups(), settings(), rights, content.registry));
     }
 
     /** Adds {@code group}, or replaces the one with its number. */
     public Configuration withGroup(GroupDefinition group) {
-        List<GroupDefinition> all = Stream.concat(
-                        groups().stream().filter(each -> each.id() != group.id()), Stream.of(group))
+        return with(replacing(List.of(group)), content.registry);
+    }
+
+    /**
+     * Adds {@code added}, or replaces the groups with their numbers.
+     *
+     * @param type a registered one, or empty for none
+     * @param floor see {@link #floorOf}. With 0, a change chooses it
+     */
+    public Configuration withGroups(List<GroupDefinition> added, String type, long floor) {
+        return with(replacing(added), content.registry.with(numbers(added), new GroupRegistry.Origin(type, floor)));
+    }
+
+    /**
+     * Removes groups, with the rights and the limits that name them.
+     *
+     * @param lastIndex no log of these groups gets longer; it raises {@link #groupFloor}
+     */
+    public Configuration withoutGroups(List<GroupDefinition> removed, long lastIndex) {
+        if (removed.isEmpty()) {
+            return this;
+        }
+        Set<Integer> ids = numbers(removed);
+        long reached = removed.stream().mapToLong(group -> floorOf(group) + 1).reduce(lastIndex, Math::max);
+        return with(
+                        groups().stream()
+                                .filter(group -> !ids.contains(group.id()))
+                                .toList(),
+                        content.registry.afterRemoval(lastGroup(), reached))
+                .with(content.rights.withoutGroups(ids))
+                .withSettings(GroupLimits.without(
+                        settings(), removed.stream().map(GroupDefinition::name).toList()));
+    }
+
+    /** Registers a type, or gives it and all its groups another version. */
+    public Configuration withType(String type, String version) {
+        TreeMap<String, String> types = new TreeMap<>(types());
+        types.put(type, version);
+        List<GroupDefinition> changed = groupsOf(type).stream()
+                .map(group -> group.with(List.of(), List.of(version)))
                 .toList();
-        return new Configuration(
-                new Content(epoch(), revision(), lastNode(), roster(), clients(), all, settings(), content.rights));
+        return with(replacing(changed), content.registry.withTypes(types));
+    }
+
+    /** Unregisters a type that has no groups, so that members no longer need its code. */
+    public Configuration withoutType(String type) {
+        List<GroupDefinition> left = groupsOf(type);
+        if (!left.isEmpty()) {
+            throw new IllegalArgumentException("the type '" + type + "' still has groups, such as '"
+                    + left.get(0).name() + "'; remove them first");
+        }
+        TreeMap<String, String> types = new TreeMap<>(types());
+        types.remove(type);
+        return with(groups(), content.registry.withTypes(types));
+    }
+
+    private List<GroupDefinition> groupsOf(String type) {
+        return groups().stream()
+                .filter(group -> typeOf(group).filter(type::equals).isPresent())
+                .toList();
+    }
+
+    private List<GroupDefinition> replacing(List<GroupDefinition> changed) {
+        Set<Integer> ids = numbers(changed);
+        return Stream.concat(groups().stream().filter(each -> !ids.contains(each.id())), changed.stream())
+                .toList();
+    }
+
+    private static SortedSet<Integer> numbers(List<GroupDefinition> groups) {
+        return groups.stream().map(GroupDefinition::id).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private Configuration with(List<GroupDefinition> groups, GroupRegistry registry) {
+        return new Configuration(new Content(
+                epoch(), revision(), lastNode(), roster(), clients(), groups, settings(), content.rights, registry));
     }
 
     public Configuration withSettings(Settings settings) {
-        return new Configuration(
-                new Content(epoch(), revision(), lastNode(), roster(), clients(), groups(), settings, content.rights));
+        return new Configuration(new Content(
+                epoch(),
+                revision(),
+                lastNode(),
+                roster(),
+                clients(),
+                groups(),
+                settings,
+                content.rights,
+                content.registry));
     }
 
     public Configuration withSetting(String key, String value) {
@@ -280,6 +435,18 @@ public final class Configuration {
     }
 
     public static Configuration decode(Bytes encoded) throws MalformedException {
+        for (int i = 0; i < RECENT.length(); i++) {
+            Configuration known = RECENT.get(i);
+            if (known != null && known.encoded.equals(encoded)) {
+                return known;
+            }
+        }
+        Configuration decoded = parse(encoded);
+        RECENT.set(Math.floorMod(decoded.epoch(), RECENT.length()), decoded);
+        return decoded;
+    }
+
+    private static Configuration parse(Bytes encoded) throws MalformedException {
         ByteReader in = new ByteReader(encoded);
         int format = in.u8();
         if (format != FORMAT || encoded.length() > MAX_BYTES) {
@@ -295,7 +462,15 @@ public final class Configuration {
             List<GroupDefinition> groups = in.list(24, GroupDefinition::decode);
             ConfigurationEntries entries = ConfigurationEntries.decode(entries(in));
             Configuration decoded = new Configuration(new Content(
-                    epoch, revision, lastNode, roster, clients, groups, entries.settings(), entries.rights()));
+                    epoch,
+                    revision,
+                    lastNode,
+                    roster,
+                    clients,
+                    groups,
+                    entries.settings(),
+                    entries.rights(),
+                    entries.registry()));
             if (!decoded.encoded.equals(encoded)) {
                 throw new MalformedException("a configuration that is not in its canonical encoding");
             }

@@ -33,6 +33,9 @@ public interface HostRuntime extends AutoCloseable {
         return newLoop(name);
     }
 
+    /** {@code loop}, which this runtime has made, is not needed any more. Its submitted tasks still run. */
+    default void release(Loop loop) {}
+
     /** Runs tasks in parallel and in any order; for signatures. */
     Executor pool();
 

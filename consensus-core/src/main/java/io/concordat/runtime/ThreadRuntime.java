@@ -106,6 +106,16 @@ public final class ThreadRuntime implements HostRuntime {
     }
 
     @Override
+    public void release(Loop loop) {
+        if (loop instanceof ThreadLoop own) {
+            synchronized (loops) {
+                loops.remove(own);
+            }
+            own.close();
+        }
+    }
+
+    @Override
     public Executor pool() {
         return this::runInPool;
     }

@@ -1,6 +1,7 @@
 package io.concordat.engine;
 
 import io.concordat.api.Changes;
+import io.concordat.change.internal.RemovedGroup;
 import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.feed.internal.GapHandling;
 import io.concordat.runtime.internal.Logs;
@@ -45,6 +46,7 @@ public final class ChangeFeed {
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final FeedWaiters remote = new FeedWaiters();
     private boolean suspended;
+    private boolean removed;
     private long executed;
     private long repairedAt;
     private volatile boolean servesClients;
@@ -121,6 +123,9 @@ public final class ChangeFeed {
     /** {@code withoutCommand}: see {@link Changes.Listener#changedWithoutCommand}. */
     public void applied(Changes changes, boolean withoutCommand) {
         synchronized (memory) {
+            if (removed) {
+                return;
+            }
             memory.free -= kept.add(changes, withoutCommand);
             while (memory.free < 0) {
                 ChangeFeed largest = largestThatMayDrop();
@@ -189,11 +194,27 @@ public final class ChangeFeed {
     public AutoCloseable listen(long index, Changes.Listener listener) {
         Subscription subscription = new Subscription(Math.max(0, index), Objects.requireNonNull(listener, "listener"));
         synchronized (memory) {
+            if (removed) {
+                throw new IllegalArgumentException(RemovedGroup.message(""));
+            }
             subscription.doubted = index > 0 && index <= repairedAt;
             subscriptions.add(subscription);
             subscription.wake();
         }
         return subscription;
+    }
+
+    /** The group was removed: its changes are dropped, and its listeners get no further call. */
+    public void removed(String group) {
+        synchronized (memory) {
+            if (!subscriptions.isEmpty()) {
+                LOG.warn("The listeners for changes of group {} have ended, because the group was removed.", group);
+            }
+            List.copyOf(subscriptions).forEach(Subscription::close);
+            memory.feeds.remove(this);
+            restarted(Long.MAX_VALUE);
+            removed = true;
+        }
     }
 
     /**

@@ -6,6 +6,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.NodeOperations;
+import io.concordat.change.internal.RemovedGroup;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.host.FeedRights;
 import io.concordat.engine.internal.host.HostedGroups;
@@ -39,6 +40,7 @@ final class FeedService {
     /** Confined to the loop. */
     private final Map<Integer, HostSetup.HostedGroup> hosted = new TreeMap<>();
 
+    private long hostedIn = -1;
     private @Nullable FeedRights rights;
 
     FeedService(HostedGroups groups) {
@@ -91,8 +93,11 @@ final class FeedService {
     }
 
     private HostSetup.@Nullable HostedGroup group(int id) {
-        if (hosted.size() < groups.setup().groups().size()) {
-            groups.setup().groups().forEach(group -> hosted.put(group.id(), group));
+        HostSetup newest = groups.setup();
+        if (hostedIn != newest.genesis().epoch()) {
+            hostedIn = newest.genesis().epoch();
+            hosted.clear();
+            newest.groups().forEach(group -> hosted.put(group.id(), group));
         }
         return hosted.get(id);
     }
@@ -129,6 +134,9 @@ final class FeedService {
         void begin() {
             HostSetup.HostedGroup known = group(group);
             ChangeFeed feed = known == null ? null : known.changes();
+            if (isRemoved()) {
+                return;
+            }
             if (known == null) {
                 finish(failure(ErrorCode.NOT_READY, "this node does not host the group yet"), Bytes.EMPTY);
             } else if (feed == null) {
@@ -152,7 +160,7 @@ final class FeedService {
             }
             FeedExtract extract = feed.extract(question.from().index());
             // Rights are checked after reading: no change that follows a revocation may leave under the old rights.
-            if (isRefused()) {
+            if (isRemoved() || isRefused()) {
                 return;
             }
             if (extract == null) {
@@ -161,6 +169,14 @@ final class FeedService {
                 FeedPage page = extract.page(question.from(), pageBytes());
                 finish(ClientWire.AdminReply.newBuilder(), page.encode());
             }
+        }
+
+        private boolean isRemoved() {
+            boolean removed = groups.hasRemoved(group);
+            if (removed) {
+                finish(failure(RemovedGroup.CODE, RemovedGroup.message("")), Bytes.EMPTY);
+            }
+            return removed;
         }
 
         private boolean isRefused() {

@@ -8,13 +8,16 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
+import io.concordat.change.internal.RemovedGroup;
 import io.concordat.engine.disk.Completion;
 import io.concordat.engine.disk.Disk;
+import io.concordat.engine.internal.context.LocalReads;
 import io.concordat.engine.internal.context.PeerIncarnations;
 import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.engine.internal.epoch.FixedEpoch;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.group.GroupHost;
+import io.concordat.engine.internal.group.NoReplica;
 import io.concordat.engine.internal.host.HostedGroups;
 import io.concordat.engine.internal.host.NodeAdministration;
 import io.concordat.engine.internal.host.SpaceWatch;
@@ -45,6 +48,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -133,7 +137,7 @@ public final class ReplicaHost implements AutoCloseable {
                 groups.all().stream().map(GroupHost::replayed).toArray(CompletableFuture[]::new));
     }
 
-    /** The names of the groups by their numbers. A change may add some. */
+    /** The names of the groups by their numbers. A change may add or remove some. */
     public SortedMap<Integer, String> groups() {
         return groups.names();
     }
@@ -167,11 +171,13 @@ public final class ReplicaHost implements AutoCloseable {
 
     /** The role of this node in {@code group}, which it hosts. */
     public GroupStatus status(int group) {
-        StatusReply now = unlessFailed(replica(group).briefStatus());
+        GroupHost hosted = unlessRemoved(group);
+        if (hosted == null) {
+            return new GroupStatus("closed", 0, 0, 0, 0);
+        }
+        StatusReply now = unlessFailed(hosted.briefStatus());
         boolean stopped = now.containsConditions(Condition.FAILED) || now.containsConditions(Condition.CLOSED);
-        int leader = stopped || now.containsConditions(Condition.NO_QUORUM)
-                ? 0
-                : replica(group).servingLeader();
+        int leader = stopped || now.containsConditions(Condition.NO_QUORUM) ? 0 : hosted.servingLeader();
         String role = now.getRole();
         if (stopped) {
             role = failed() ? "failed" : "closed";
@@ -190,7 +196,14 @@ public final class ReplicaHost implements AutoCloseable {
     /** As {@link io.concordat.api.Group#queryStale}. {@code callbacks} completes a read that had to wait. */
     public CompletableFuture<Outcome> queryStale(
             int group, Bytes query, long position, long timeoutNanos, Executor callbacks) {
-        return replica(group).parts.localReads.query(query, position, timeoutNanos, callbacks);
+        GroupHost hosted = groups.get(group);
+        if (hosted == null) {
+            return CompletableFuture.completedFuture(
+                    groups.hasRemoved(group)
+                            ? RemovedGroup.refusal("")
+                            : LocalReads.notReady("this member has not started the group yet"));
+        }
+        return hosted.parts.localReads.query(query, position, timeoutNanos, callbacks);
     }
 
     /** As {@link io.concordat.api.Node#transferLeadership}. */
@@ -227,7 +240,10 @@ public final class ReplicaHost implements AutoCloseable {
 
     /** The status of {@code group} on this node, without the state hash. */
     public StatusReply metrics(int group) {
-        return unlessFailed(replica(group).metrics());
+        GroupHost hosted = unlessRemoved(group);
+        return hosted == null
+                ? NoReplica.statusOfRemoved(groups.node(), groups.history().epoch())
+                : unlessFailed(hosted.metrics());
     }
 
     /** A replica that has stopped keeps its last status. */
@@ -277,8 +293,17 @@ public final class ReplicaHost implements AutoCloseable {
     }
 
     private GroupHost replica(int group) {
-        GroupHost replica = groups.get(group);
+        GroupHost replica = unlessRemoved(group);
         if (replica == null) {
+            throw new IllegalArgumentException(RemovedGroup.message(""));
+        }
+        return replica;
+    }
+
+    /** A group may be removed at any time, so only a number that was never hosted is a mistake of the caller. */
+    private @Nullable GroupHost unlessRemoved(int group) {
+        GroupHost replica = groups.get(group);
+        if (replica == null && !groups.hasRemoved(group)) {
             throw new IllegalArgumentException("this node hosts no group " + group);
         }
         return replica;
@@ -289,10 +314,11 @@ public final class ReplicaHost implements AutoCloseable {
      * closed.
      */
     public AutoCloseable listen(int group, long afterIndex, Changes.Listener listener) {
+        long after = afterIndex <= 0 ? replica(group).floor() : afterIndex;
         for (HostSetup.HostedGroup hosted : groups.setup().groups()) {
             ChangeFeed changes = hosted.changes();
             if (hosted.id() == group && changes != null) {
-                return changes.listen(afterIndex, listener);
+                return changes.listen(after, listener);
             }
         }
         throw new IllegalArgumentException("the changes of group " + group + " are not kept: it consists of services");

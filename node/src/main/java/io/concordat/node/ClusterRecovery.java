@@ -8,6 +8,7 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.MachineOfType;
 import io.concordat.change.internal.MachineVersions;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.RestoreFloor;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -75,6 +77,11 @@ public final class ClusterRecovery {
     public ClusterRecovery host(String group, Supplier<StateMachine> machine) {
         machines.merge(group, machine, MachineVersions::append);
         return this;
+    }
+
+    /** As {@link io.concordat.NodeBuilder#hostType}. */
+    public ClusterRecovery hostType(String type, Function<String, StateMachine> ofGroup) {
+        return host(type, new MachineOfType(type, ofGroup));
     }
 
     /**

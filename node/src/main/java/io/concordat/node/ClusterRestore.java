@@ -8,6 +8,7 @@ import io.concordat.change.internal.ClientRights;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.GroupRules;
 import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.RestoreFloor;
@@ -255,14 +256,13 @@ public final class ClusterRestore {
                     i + 1, old.key(), true, placed.host(), placed.peerPort(), placed.clientPort(), name));
         }
 
-        return ClientRights.carried(
-                saved,
-                Configuration.first(
-                        new Roster(layout.protocol(), members),
-                        Invitation.withoutNodeNumbers(saved.clients()),
-                        saved.groups(),
-                        ConfigKeys.changed(saved.settings(), layout.settingsOf(ConfigKey.Scope.CLUSTER)),
-                        saved.revision()));
+        Configuration first = Configuration.first(
+                new Roster(layout.protocol(), members),
+                Invitation.withoutNodeNumbers(saved.clients()),
+                saved.groups(),
+                ConfigKeys.changed(saved.settings(), layout.settingsOf(ConfigKey.Scope.CLUSTER)),
+                saved.revision());
+        return ClientRights.carried(saved, GroupRules.typesCarried(saved, first));
     }
 
     /** A backup holds no private key, so the identities that {@code init} writes are drawn anew. */

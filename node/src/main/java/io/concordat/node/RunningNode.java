@@ -173,7 +173,11 @@ public final class RunningNode extends HostedNode {
                 NativeProvider.expectMany();
             }
             disk = directory.openDisk(data);
-            Configuration first = FirstConfiguration.of(directory.epochs().first(), catalog, disk, data.changing());
+            Configuration first = FirstConfiguration.of(
+                    directory.epochs().first(),
+                    catalog,
+                    disk,
+                    data.changing() || directory.epochs().known().epoch() > 0);
             transport = directory.transport(first, catalog, keys, certificates, data.migrated());
             transport.bind();
             LastingParts parts = new LastingParts(
@@ -436,8 +440,20 @@ public final class RunningNode extends HostedNode {
 
     /** The node is a client of its cluster: it finds the leader wherever that is. */
     @Override
-    public synchronized Group group(String name) {
-        number(name);
+    public Group group(String name) {
+        if (epochs.newest().types().isEmpty()) {
+            number(name);
+        }
+        ClusterConnection.Groups own = clients();
+        try {
+            // A quorum may have created the group a moment ago. The client then asks the other members.
+            return withOwnMember((ClientGroup) own.group(name));
+        } catch (ConfigRefused e) {
+            throw e.asIllegalArgument();
+        }
+    }
+
+    private synchronized ClusterConnection.Groups clients() {
         if (closed) {
             throw new IllegalStateException("the node is closed");
         }
@@ -453,7 +469,7 @@ public final class RunningNode extends HostedNode {
         if (clientsEpoch < epochs.known().epoch()) {
             followWithClients();
         }
-        return withOwnMember((ClientGroup) clients.group(name));
+        return clients;
     }
 
     private synchronized ClientFile clientFile() {

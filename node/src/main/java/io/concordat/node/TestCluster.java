@@ -10,7 +10,9 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.TypedGroup;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.MachineOfType;
 import io.concordat.change.internal.MachineVersions;
+import io.concordat.change.internal.RemovedGroup;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.ClusterChanges;
@@ -37,6 +39,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -48,6 +51,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -81,8 +85,11 @@ public final class TestCluster implements AutoCloseable {
     /** What an added member hosts, by its number. */
     private final SortedMap<String, IntFunction<Supplier<StateMachine>>> program;
 
+    private final Set<String> types = new TreeSet<>();
     private final SortedMap<Integer, Node> running = new TreeMap<>();
-    private final SortedMap<String, GroupDiagnosis> diagnoses = new ConcurrentSkipListMap<>();
+    /** By the numbers of the groups, because a name may be used again. */
+    private final SortedMap<Integer, GroupDiagnosis> diagnoses = new ConcurrentSkipListMap<>();
+
     private final ThreadRuntime runtime = new ThreadRuntime("concordat-test-client");
     private final NodeShutdown shutdown = new NodeShutdown(runtime);
     private final ExecutorService callbacks = Executors.newCachedThreadPool(ClusterConnection::callbackThread);
@@ -115,6 +122,7 @@ public final class TestCluster implements AutoCloseable {
         private final int members;
         private final SortedMap<String, IntFunction<Supplier<StateMachine>>> machines = new TreeMap<>();
         private final SortedMap<String, String> settings = new TreeMap<>();
+        private final SortedMap<String, Supplier<StateMachine>> types = new TreeMap<>();
         private List<String> services = List.of();
         private boolean statesMayDiffer;
 
@@ -147,6 +155,15 @@ public final class TestCluster implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Hosts a type, as {@link io.concordat.NodeBuilder#hostType} does, for {@link TestCluster#createGroups}. A
+         * cluster with nothing else gets a group {@code main} with counters.
+         */
+        public Builder hostType(String type, Function<String, StateMachine> ofGroup) {
+            types.merge(type, new MachineOfType(type, ofGroup), MachineVersions::append);
+            return this;
+        }
+
         /** Mounts services as the group {@code main}: {@code services("counter", "lock", "limiter")}. */
         public Builder services(String... names) {
             machines.remove("main");
@@ -173,16 +190,21 @@ public final class TestCluster implements AutoCloseable {
 
         /** Starts all members. Returns at once: calls wait for the first leader. */
         public TestCluster start() {
-            if (machines.isEmpty() && services.isEmpty()) {
+            if (machines.isEmpty() && services.isEmpty() && types.isEmpty()) {
                 throw new IllegalStateException("nothing to replicate: mount a state machine with host(name, machine)");
             }
             List<GroupEntry> groups = new ArrayList<>();
-            if (!services.isEmpty()) {
-                groups.add(new GroupEntry(0, "main", services));
+            if (!services.isEmpty() || machines.isEmpty()) {
+                groups.add(new GroupEntry(0, "main", services.isEmpty() ? List.of("counter") : services));
             }
             machines.keySet().forEach(name -> groups.add(new GroupEntry(groups.size(), name, List.of())));
             LocalCluster cluster = LocalCluster.create(members, groups);
-            TestCluster started = new TestCluster(LocalSetup.of(cluster, protocol, Settings.of(settings)), machines);
+            SortedMap<String, IntFunction<Supplier<StateMachine>>> program = new TreeMap<>(machines);
+            types.forEach((type, versions) -> program.merge(type, member -> versions, (group, same) -> {
+                throw new IllegalStateException("'" + type + "' is hosted as a group and as a type");
+            }));
+            TestCluster started = new TestCluster(LocalSetup.of(cluster, protocol, Settings.of(settings)), program);
+            started.types.addAll(types.keySet());
             try {
                 cluster.members().forEach(member -> started.startNew(member, cluster.key(member)));
                 started.clients.connect();
@@ -210,12 +232,17 @@ public final class TestCluster implements AutoCloseable {
      * member answers its stale reads.
      */
     public Group group(String name) {
-        return clients.group(name).mappingOutcomes(diagnosis(name)::explain).withMember(firstRunning(name));
+        ClientGroup client = clients.group(name);
+        int number = client.client().group();
+        return client.mappingOutcomes(diagnosed(number, name)::explain).withMember(firstRunning(name, number));
     }
 
-    private ClientGroup.OwnMember firstRunning(String group) {
+    private ClientGroup.OwnMember firstRunning(String group, int number) {
         return (query, position, timeoutNanos) -> {
-            List<Node> nodes = hosting(runningNodes(), group);
+            if (clients.hasRemoved(number)) {
+                return CompletableFuture.completedFuture(RemovedGroup.refusal(group));
+            }
+            List<Node> nodes = hosting(runningNodes(), number);
             return nodes.isEmpty()
                     ? CompletableFuture.completedFuture(
                             new Outcome.Refused(ErrorCode.NOT_READY.name(), "no member is running"))
@@ -236,11 +263,11 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private GroupDiagnosis diagnosis(String group) {
-        return diagnosed(clients.group(group).name());
+        return diagnosed(clients.group(group).client().group(), group);
     }
 
-    private GroupDiagnosis diagnosed(String group) {
-        return diagnoses.computeIfAbsent(group, name -> new GroupDiagnosis());
+    private GroupDiagnosis diagnosed(int number, String name) {
+        return diagnoses.computeIfAbsent(number, same -> new GroupDiagnosis(name));
     }
 
     /**
@@ -253,8 +280,9 @@ public final class TestCluster implements AutoCloseable {
         int size = clients.history().roster().members().size();
         boolean majority = all.size() >= FaultModel.CRASH.quorum(size);
         long deadline = System.nanoTime() + CATCH_UP.toNanos();
-        diagnoses.forEach((group, diagnosis) -> {
-            List<Node> members = hosting(all, group);
+        diagnoses.forEach((number, diagnosis) -> {
+            String group = diagnosis.name();
+            List<Node> members = clients.hasRemoved(number) ? List.of() : hosting(all, number);
             long executed = members.stream()
                     .mapToLong(node -> node.status(group).appliedIndex())
                     .reduce(diagnosis.newestCommandIndex(), Math::max);
@@ -293,9 +321,9 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** A member that was stopped while a group was added learns of it later. */
-    private static List<Node> hosting(List<Node> nodes, String group) {
+    private static List<Node> hosting(List<Node> nodes, int group) {
         return nodes.stream()
-                .filter(node -> ((HostedNode) node).host.groups().containsValue(group))
+                .filter(node -> ((HostedNode) node).host.groups().containsKey(group))
                 .toList();
     }
 
@@ -309,7 +337,8 @@ public final class TestCluster implements AutoCloseable {
         long deadline = System.nanoTime() + ELECTION.toNanos();
         while (System.nanoTime() - deadline < 0) {
             synchronized (this) {
-                for (Node node : hosting(runningNodes(), group)) {
+                for (Node node :
+                        hosting(runningNodes(), clients.group(group).client().group())) {
                     int leader = node.status(group).leader();
                     if (running.containsKey(leader)) {
                         return leader;
@@ -340,7 +369,7 @@ public final class TestCluster implements AutoCloseable {
                         "cluster time can advance by 0 to " + skippable.toDays() + " days, not by " + time);
             }
             skippable = skippable.minus(time);
-            groups.forEach(group -> diagnosed(group).time.skip(time.toNanos()));
+            groups.forEach(group -> diagnosis(group).time.skip(time.toNanos()));
         }
         // Timers run at the start of a batch. Opening a session is a batch that needs no command of the machine.
         groups.stream()
@@ -376,7 +405,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private synchronized void startNew(int member, Ed25519Key key) {
-        TestMember added = new TestMember(member, key, clients.history(), this::diagnosed);
+        TestMember added = new TestMember(member, key, clients.history(), group -> diagnosed(group.id(), group.name()));
         program.forEach((group, machines) -> added.program.put(group, machines.apply(member)));
         members.put(member, added);
         start(member);
@@ -395,25 +424,34 @@ public final class TestCluster implements AutoCloseable {
 
     /**
      * Restarts one member, or starts it, with these versions of the machine of {@code group}, oldest first. A new
-     * release of your program does the same. The group need not exist yet. Nothing is activated before {@link #upgrade}
-     * or {@link #addGroup}.
+     * release of your program does the same. The group need not exist yet, and the name may be that of a hosted type.
+     * Nothing is activated before {@link #upgrade} or {@link #addGroup}.
      *
      * @throws IllegalStateException if the member lacks a version that it needs; it stays stopped
      */
     public synchronized void deploy(int member, String group, List<Supplier<StateMachine>> versions) {
-        member(member).program.put(group, new MachineVersions(versions));
+        member(member).program.put(group, hosted(group, versions));
         if (running.containsKey(member)) {
             stop(member);
         }
         start(member);
     }
 
+    private MachineVersions hosted(String name, List<Supplier<StateMachine>> versions) {
+        return new MachineVersions(
+                types.contains(name)
+                        ? versions.stream()
+                                .<Supplier<StateMachine>>map(version -> new MachineOfType(name, group -> version.get()))
+                                .toList()
+                        : versions);
+    }
+
     /** Deploys to one member after the other, each time until it is ready again. Added members get the same. */
     public void deploy(String group, List<Supplier<StateMachine>> versions) {
         List<Integer> restarted;
         synchronized (this) {
-            program.put(group, member -> new MachineVersions(versions));
-            members.values().forEach(member -> member.program.put(group, new MachineVersions(versions)));
+            program.put(group, member -> hosted(group, versions));
+            members.values().forEach(member -> member.program.put(group, hosted(group, versions)));
             restarted = List.copyOf(running.keySet());
         }
         for (int member : restarted) {
@@ -431,6 +469,22 @@ public final class TestCluster implements AutoCloseable {
     /** Adds a group whose machine was {@linkplain #deploy deployed} to all members. */
     public Configuration addGroup(String name) {
         return inForce(clients.changes().addGroups(List.of(name), CHANGE));
+    }
+
+    /** Creates groups of a type that all members {@linkplain Builder#hostType host}, in one change. */
+    public Configuration createGroups(String type, List<String> names) {
+        return inForce(clients.changes().createGroups(type, names, CHANGE));
+    }
+
+    /** Removes groups with their data, in one change. */
+    public Configuration removeGroups(List<String> names) {
+        Configuration next = inForce(clients.changes().removeGroups(names, CHANGE));
+        // A difference must still fail the test at its end.
+        diagnoses
+                .entrySet()
+                .removeIf(each ->
+                        next.hasRemoved(each.getKey()) && each.getValue().difference() == null);
+        return next;
     }
 
     /** Adds a member with an empty disk, and makes it a voter when it has caught up. Returns its number. */

@@ -35,18 +35,24 @@ record BackupRun(ClientResources resources, Supplier<Configuration> configuratio
     Backup write(Path file, Consumer<String> onWarning) throws IOException {
         try (BackupWriter out = new BackupWriter(file)) {
             for (int attempt = 1; ; attempt++) {
+                Configuration present = present();
                 try {
-                    Configuration present = present();
                     SortedMap<String, Long> indexes = write(present, out);
                     warning(present).ifPresent(onWarning);
                     return new Backup(file, out.finish(), present.epoch(), indexes);
                 } catch (ClientException e) {
-                    if (e.code() != ErrorCode.NOT_READY || attempt == ATTEMPTS || !out.beginAgain()) {
+                    if ((e.code() != ErrorCode.NOT_READY && !lostAGroup(present))
+                            || attempt == ATTEMPTS
+                            || !out.beginAgain()) {
                         throw e;
                     }
                 }
             }
         }
+    }
+
+    private boolean lostAGroup(Configuration saved) {
+        return saved.groups().stream().anyMatch(group -> resources.hasRemoved(group.id()));
     }
 
     static Optional<String> warning(Configuration saved) {

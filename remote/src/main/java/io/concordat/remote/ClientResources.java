@@ -176,7 +176,7 @@ final class ClientResources {
 
     /** The cluster in the newest epoch whose configuration is known. */
     ClusterFile present() {
-        Configuration configuration = epochs.history().configuration();
+        Configuration configuration = epochs.newestConfiguration();
         return configuration == null ? cluster : cluster.at(configuration);
     }
 
@@ -186,6 +186,15 @@ final class ClientResources {
             refresh();
         }
         return present().group(name).id();
+    }
+
+    boolean hasRemoved(int group) {
+        return epochs.hasRemoved(group);
+    }
+
+    /** {@code listener} runs after each new epoch, and must not block. The result ends the calls. */
+    Runnable onEpoch(Runnable listener) {
+        return epochs.listen(longer -> listener.run());
     }
 
     /** Asks the members for later epochs, and waits a few seconds at most. */
@@ -229,7 +238,7 @@ final class ClientResources {
     }
 
     SharedConnections newConnections() {
-        return new SharedConnections(dialer);
+        return new SharedConnections(dialer, epochs::hasRemoved);
     }
 
     ClusterClient newClient(int group, SharedConnections connections, Executor callbacks) {

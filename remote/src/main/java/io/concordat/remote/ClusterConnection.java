@@ -12,9 +12,11 @@ import io.concordat.files.ClusterFile;
 import io.concordat.runtime.internal.OwnedThreads;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -107,10 +109,11 @@ public final class ClusterConnection implements AutoCloseable {
         private final ClientIdentity identity;
         private volatile Duration session;
         private final Duration timeout;
-        private final TreeMap<String, ClientGroup> groups = new TreeMap<>();
+        private final Map<String, ClientGroup> groups = new ConcurrentSkipListMap<>();
+        private final List<SharedConnections> connections = new ArrayList<>();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private @Nullable ClientResources resources;
-        private @Nullable SharedConnections connections;
+        private Runnable stopFollowing = () -> {};
         private volatile boolean closed;
 
         public Groups(ClusterFile cluster, ClientFile identity, Duration session, Duration timeout) {
@@ -165,7 +168,7 @@ public final class ClusterConnection implements AutoCloseable {
             synchronized (this) {
                 used = resources();
                 ClientGroup known = groups.get(name);
-                if (known != null) {
+                if (known != null && !used.hasRemoved(known.client().group())) {
                     return known;
                 }
             }
@@ -173,7 +176,12 @@ public final class ClusterConnection implements AutoCloseable {
             int number = used.groupNumber(name);
             synchronized (this) {
                 ClientResources open = resources();
-                return groups.computeIfAbsent(name, same -> connected(open, name, number));
+                ClientGroup known = groups.get(name);
+                if (known == null || known.client().group() < number) {
+                    known = connected(open, name, number);
+                    groups.put(name, known);
+                }
+                return known;
             }
         }
 
@@ -182,16 +190,25 @@ public final class ClusterConnection implements AutoCloseable {
                 throw new IllegalStateException("the client is closed");
             }
             if (resources == null) {
-                resources = ClientResources.shared(cluster, identity);
+                ClientResources shared = ClientResources.shared(cluster, identity);
+                // The client of a removed group closes itself.
+                stopFollowing = shared.onEpoch(() -> groups.values()
+                        .removeIf(each -> shared.hasRemoved(each.client().group())));
+                resources = shared;
             }
             return resources;
         }
 
         private ClientGroup connected(ClientResources from, String name, int number) {
-            if (connections == null || !connections.hasRoom()) {
-                connections = from.newConnections();
+            SharedConnections sockets = connections.stream()
+                    .filter(SharedConnections::hasRoom)
+                    .findFirst()
+                    .orElse(null);
+            if (sockets == null) {
+                sockets = from.newConnections();
+                connections.add(sockets);
             }
-            return new ClientGroup(name, from.newClient(number, connections, from.callbacks()), () -> session, timeout);
+            return new ClientGroup(name, from.newClient(number, sockets, from.callbacks()), () -> session, timeout);
         }
 
         void setSessionTimeToLive(Duration timeToLive) {
@@ -214,6 +231,7 @@ public final class ClusterConnection implements AutoCloseable {
                 closed = true;
                 clients = groups.values().stream().map(ClientGroup::client).toList();
                 used = resources;
+                stopFollowing.run();
             }
             if (!first) {
                 Futures.await(ended, CLOSING);

@@ -383,12 +383,20 @@ public final class ConcordatAdmin implements AutoCloseable {
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .toList();
-        List<GroupDefinition> groups = configuration().groups();
+        Configuration present = configuration();
+        List<GroupDefinition> groups = present.groups();
         if (key.equals("services")) {
             requireKept("services", groups.get(0).services(), names);
             return await(changes.addServices(groups.get(0).name(), names, timeout));
         }
-        requireKept("groups", groups.stream().skip(1).map(GroupDefinition::name).toList(), names);
+        requireKept(
+                "groups",
+                groups.stream()
+                        .skip(1)
+                        .filter(group -> present.typeOf(group).isEmpty())
+                        .map(GroupDefinition::name)
+                        .toList(),
+                names);
         return await(changes.addGroups(names, timeout));
     }
 
@@ -448,6 +456,16 @@ public final class ConcordatAdmin implements AutoCloseable {
     /** As {@link ClusterChanges#addGroup}. */
     public Configuration addGroup(String name, List<String> services) {
         return await(changes.addGroup(name, services, timeout));
+    }
+
+    /** As {@link ClusterChanges#createGroups}. */
+    public Configuration createGroups(String type, List<String> names) {
+        return await(changes.createGroups(type, names, timeout));
+    }
+
+    /** As {@link ClusterChanges#removeGroups}. */
+    public Configuration removeGroups(List<String> names) {
+        return await(changes.removeGroups(names, timeout));
     }
 
     /** As {@link ClusterChanges#addServices}. */

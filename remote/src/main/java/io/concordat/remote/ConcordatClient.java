@@ -115,7 +115,10 @@ public final class ConcordatClient implements AutoCloseable {
         groups.setSessionTimeToLive(timeToLive);
     }
 
-    /** Throws {@link IllegalArgumentException} with the names of all groups if the cluster has no such group. */
+    /**
+     * The result stands for one group: after its removal, all calls fail, also if the name is used again. Throws {@link
+     * IllegalArgumentException} with the names of all groups if the cluster has no such group.
+     */
     public Group group(String name) {
         return clientGroup(name);
     }
@@ -195,10 +198,24 @@ public final class ConcordatClient implements AutoCloseable {
         boolean byzantine = Protocols.named(present.protocol()).replies().everyMember();
         int quorum = FaultModel.of(byzantine).quorum(present.nodes().size());
         return Futures.results(present.groups().stream()
-                        .map(group -> MemberStatus.ofAll(clientGroup(group.name()), limit))
+                        .map(group -> statusOf(group, limit))
                         .toList())
                 .thenApply(all ->
                         new ClusterStatus(all.stream().flatMap(List::stream).toList(), quorum));
+    }
+
+    /** Empty for a group that is removed meanwhile. */
+    private CompletableFuture<List<MemberStatus>> statusOf(ClusterFile.GroupEntry group, Duration limit) {
+        ClientResources resources = groups.resources();
+        try {
+            return MemberStatus.ofAll(clientGroup(group.name()), limit)
+                    .thenApply(members -> resources.hasRemoved(group.id()) ? List.of() : members);
+        } catch (IllegalArgumentException e) {
+            if (resources.hasRemoved(group.id())) {
+                return CompletableFuture.completedFuture(List.of());
+            }
+            throw e;
+        }
     }
 
     /** Commands of {@code group} with receipts. Throws {@link IllegalStateException} under Raft, which has none. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +25,16 @@ final class SharedConnections {
     private final Set<Integer> groups = new TreeSet<>();
     private final Set<Integer> retired = new TreeSet<>();
 
+    private final IntPredicate removed;
+
     SharedConnections(ClientDialer network) {
+        this(network, group -> false);
+    }
+
+    /** The client of a group that is {@code removed} from the cluster leaves without disturbing the others. */
+    SharedConnections(ClientDialer network, IntPredicate removed) {
         this.network = network;
+        this.removed = removed;
     }
 
     synchronized boolean hasRoom() {
@@ -148,7 +157,7 @@ final class SharedConnections {
 
                 @Override
                 public void close() {
-                    if (used && !isRetired(group)) {
+                    if (used && !isRetired(group) && !removed.test(group)) {
                         cut();
                     } else if (listeners.remove(group, listener)) {
                         listener.closed(ErrorCode.CONNECTION_LOST.name(), "closed by this side");

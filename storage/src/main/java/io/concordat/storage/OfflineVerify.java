@@ -1,9 +1,9 @@
 package io.concordat.storage;
 
-import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
 import io.concordat.config.Limits;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.KeyValueStore;
@@ -11,6 +11,7 @@ import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.LogAudit;
 import io.concordat.engine.internal.log.LogAudit.AuditTerms;
 import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.engine.internal.log.StoredGroups;
 import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot.SnapshotStart;
@@ -25,11 +26,9 @@ import io.concordat.storage.internal.legacy.FormatOneSlots;
 import io.concordat.storage.internal.segments.SegmentDamage;
 import io.concordat.storage.internal.segments.StoppedSegments;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
@@ -184,7 +183,12 @@ public final class OfflineVerify {
                 tornAt(mismatch(end));
             }
             TreeSet<Integer> numbers = groupNumbers(disk.store());
-            numbers.addAll(LogAudit.groups(disk, terms));
+            Configuration entered = LogAudit.configuration(disk, terms);
+            if (entered != null) {
+                entered.groups().forEach(group -> numbers.add(group.id()));
+                // The next start erases what a crash has left of them.
+                numbers.removeIf(entered::hasRemoved);
+            }
             for (int group : numbers) {
                 LogAudit.Report report = LogAudit.audit(disk, identity.cluster(), identity.node(), group, terms);
                 if (identity.fresh() && report.boots() == 0) {
@@ -231,21 +235,7 @@ public final class OfflineVerify {
             }
             numbers.add(Integer.parseUnsignedInt(name));
         }
-        byte[] end = new byte[RecordFormat.KEY_LENGTH];
-        Arrays.fill(end, (byte) -1);
-        int[] next = {0};
-        boolean[] more = {true};
-        while (more[0]) {
-            more[0] = false;
-            // Keys begin with the group's number: one look finds the next group.
-            store.scan(new ByteWriter(4).u32(next[0]).toBytes(), Bytes.wrap(end), (key, value) -> {
-                int group = ByteBuffer.wrap(key.toArray()).getInt();
-                numbers.add(group);
-                next[0] = group + 1;
-                more[0] = next[0] != 0;
-                return false;
-            });
-        }
+        numbers.addAll(StoredGroups.in(store));
         return numbers;
     }
 

@@ -9,8 +9,12 @@ import io.concordat.runtime.internal.SideBySide;
 import io.concordat.storage.FileFolder.FreeSpace;
 import io.concordat.storage.internal.FileLog;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -116,11 +120,55 @@ public final class RocksDisk implements Disk {
         synchronized (groupLocks.computeIfAbsent(group, same -> new Object())) {
             T open = opened.get(group);
             if (open == null) {
-                open = opening.apply(directory.path().resolve(kind).resolve(Integer.toUnsignedString(group)));
+                open = opening.apply(pathOf(kind, group));
                 opened.put(group, open);
             }
             return open;
         }
+    }
+
+    @Override
+    public SortedSet<Integer> groups() throws IOException {
+        SortedSet<Integer> groups = new TreeSet<>();
+        for (String kind : List.of("slots", "snapshots")) {
+            Path folder = directory.path().resolve(kind);
+            for (Path file : Files.isDirectory(folder) ? Volume.list(folder) : List.<Path>of()) {
+                String name = String.valueOf(file.getFileName());
+                if (name.matches("\\d{1,9}")) {
+                    groups.add(Integer.valueOf(name));
+                }
+            }
+        }
+        return groups;
+    }
+
+    @Override
+    public void remove(int group) throws IOException {
+        closing.readLock().lock();
+        try {
+            if (closed) {
+                throw new IOException("the disk is closed");
+            }
+            FileFolder folder = folders.remove(group);
+            if (folder != null) {
+                folder.close();
+            }
+            FileSlots open = slots.remove(group);
+            if (open != null) {
+                open.close();
+            }
+            groupLocks.remove(group);
+            if (Files.exists(pathOf("snapshots", group))) {
+                DurableFiles.deleteTree(pathOf("snapshots", group));
+            }
+            Files.deleteIfExists(pathOf("slots", group));
+        } finally {
+            closing.readLock().unlock();
+        }
+    }
+
+    private Path pathOf(String kind, int group) {
+        return directory.path().resolve(kind).resolve(Integer.toUnsignedString(group));
     }
 
     @Override

@@ -6,15 +6,13 @@ import io.concordat.change.internal.MemberNames;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.Confirmation;
 import io.concordat.files.ClientFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.ClusterRecovery;
 import io.concordat.node.RestoredCluster;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.lang.reflect.Constructor;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,6 +68,12 @@ public final class RecoverCommand extends ResultCommand {
                     + " constructor without parameters. Repeatable.")
     private List<String> machines = new ArrayList<>();
 
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE=CLASS",
+            description = "As --machine, for all groups of a type. Repeatable.")
+    private List<String> types = new ArrayList<>();
+
     @Mixin
     private SecretOption secret = new SecretOption();
 
@@ -86,6 +90,14 @@ public final class RecoverCommand extends ResultCommand {
                 throw CommandFailed.usage("--machine " + machine + " names no group", "GROUP=CLASS");
             }
             recovery.host(machine.substring(0, at), supplier(machine.substring(at + 1)));
+        }
+        for (String type : types) {
+            int at = type.indexOf('=');
+            if (at < 1) {
+                throw CommandFailed.usage("--type " + type + " names no type", "TYPE=CLASS");
+            }
+            Supplier<StateMachine> ofType = supplier(type.substring(at + 1));
+            recovery.hostType(type.substring(0, at), group -> ofType.get());
         }
         secret.file().ifPresent(recovery::secret);
         Warnings warnings = new Warnings();
@@ -118,14 +130,9 @@ public final class RecoverCommand extends ResultCommand {
         return 0;
     }
 
-    /** A script that has not piped an answer must not hang. */
     private void confirm() throws IOException {
-        if (Output.terminal() || System.in.available() > 0) {
-            Output.say(WARNING.formatted(home) + "\nType yes to continue:");
-            String answer = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-            if (answer != null && answer.strip().matches("(?i)y|yes")) {
-                return;
-            }
+        if (Confirmation.given(WARNING.formatted(home))) {
+            return;
         }
         throw CommandFailed.usage(
                 "recover was not confirmed, and nothing was changed. Acknowledged commands that " + home

@@ -146,7 +146,8 @@ public final class ConfigCommand {
             description = {
                 "Change an agreed setting in the running cluster, and return when the change is in force."
                         + " `protocol` switches between raft and pbft. `services` and `groups` take the whole list,"
-                        + " which can only grow. Give settings that depend on each other in one command. Needs"
+                        + " which can only grow; `concordat group remove` removes a group. Give"
+                        + " settings that depend on each other in one command. Needs"
                         + " admin.toml.",
                 ""
             })
@@ -174,7 +175,7 @@ public final class ConfigCommand {
         });
     }
 
-    private static void noteDividedState(Settings before, Settings now) {
+    static void noteDividedState(Settings before, Settings now) {
         String key = "limits.state-bytes";
         if (ConfigKeys.bytes(now, key) < ConfigKeys.bytes(before, key)) {
             Output.say("The groups share the heap of a node, so " + key + " was lowered from "

@@ -115,8 +115,11 @@ public final class UpgradeCommand implements Runnable {
     }
 
     private static Map<String, Object> versions(Configuration of) {
-        Map<String, Object> versions = new LinkedHashMap<>();
+        Map<String, Object> versions = new LinkedHashMap<>(of.types());
         for (GroupDefinition group : of.groups()) {
+            if (of.typeOf(group).isPresent()) {
+                continue;
+            }
             for (int i = 0; i < group.versions().size(); i++) {
                 String service =
                         group.services().isEmpty() ? "" : "/" + group.services().get(i);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The verified epochs of a cluster. The clients of several groups may share them. Thread-safe. */
 public final class KnownEpochs {
@@ -17,6 +18,7 @@ public final class KnownEpochs {
     private final Function<Configuration, Limits> limits;
     private final List<Consumer<EpochHistory>> listeners = new CopyOnWriteArrayList<>();
     private volatile EpochHistory history;
+    private volatile @Nullable Configuration newest;
 
     /**
      * @param history of group 0, verified
@@ -24,12 +26,24 @@ public final class KnownEpochs {
      */
     public KnownEpochs(EpochHistory history, Verifier verifier, Function<Configuration, Limits> limits) {
         this.history = history;
+        this.newest = history.configuration();
         this.verifier = verifier;
         this.limits = limits;
     }
 
     public EpochHistory history() {
         return history;
+    }
+
+    /** Null in epoch 0. While the history grows by several updates, it is that of an earlier epoch. */
+    public @Nullable Configuration newestConfiguration() {
+        return newest;
+    }
+
+    /** Whether the group with this number is known to be removed. */
+    public boolean hasRemoved(int group) {
+        Configuration known = newest;
+        return known != null && known.hasRemoved(group);
     }
 
     public Verifier verifier() {
@@ -59,6 +73,7 @@ public final class KnownEpochs {
         if (longer == history) {
             return false;
         }
+        newest = longer.configuration() == null ? newest : longer.configuration();
         history = longer;
         listeners.forEach(listener -> listener.accept(longer));
         return true;

@@ -13,7 +13,8 @@ import java.util.TreeMap;
  *
  * @param revision the newest engine revision
  * @param services the versions of each service, by its name
- * @param machines the versions of a program's machines, by the name of their group, which need not exist yet
+ * @param machines the versions of a program's machines, by the name of their type or of their group, which need not
+ *     exist yet
  */
 public record Abilities(
         int revision, SortedMap<String, List<String>> services, SortedMap<String, List<String>> machines) {

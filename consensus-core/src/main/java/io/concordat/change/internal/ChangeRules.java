@@ -4,7 +4,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
-import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.error.internal.Advice;
 import java.util.List;
@@ -51,7 +50,7 @@ public final class ChangeRules {
         String reason = ofProtocol(present.roster(), next);
         reason = reason == null ? ofMembers(present, next) : reason;
         reason = reason == null ? ClientRights.violation(present, next) : reason;
-        return reason == null ? ofGroups(present, next) : reason;
+        return reason == null ? GroupRules.violation(present, next) : reason;
     }
 
     private static @Nullable String ofProtocol(Roster present, Configuration next) {
@@ -111,39 +110,11 @@ public final class ChangeRules {
                 : null;
     }
 
-    private static @Nullable String ofGroups(Configuration present, Configuration next) {
-        if (present.group(0).isEmpty()) {
-            return "group 0 decides changes, and this cluster has no such group";
-        }
-        for (GroupDefinition group : present.groups()) {
-            GroupDefinition later = next.group(group.id()).orElse(null);
-            if (later == null || !later.name().equals(group.name()) || later.since() != group.since()) {
-                return "the group '" + group.name() + "' cannot be removed or renamed";
-            }
-            if (later.services().isEmpty() != group.services().isEmpty()
-                    || !later.services().containsAll(group.services())) {
-                return "the group '" + group.name() + "' holds the state of "
-                        + (group.services().isEmpty()
-                                ? "a program's machine, and takes no services"
-                                : "the services " + group.services() + "; services can only be added");
-            }
-        }
-        for (GroupDefinition group : next.groups()) {
-            if (group.id() < 0 || group.name().isBlank()) {
-                return "a group needs a name and a number from 0 on";
-            }
-            if (present.group(group.id()).isEmpty() && group.since() != next.epoch()) {
-                return "the new group '" + group.name() + "' must begin in epoch " + next.epoch();
-            }
-        }
-        return null;
-    }
-
-    /** Whether the change needs code that a voter may lack: another revision, protocol, version or group. */
+    /** Whether the change needs code that a voter may lack: another revision, protocol, version, type or machine. */
     public static boolean needsAllVoters(Configuration present, Configuration next) {
         return present.revision() != next.revision()
                 || !present.roster().protocol().equals(next.roster().protocol())
-                || !present.groups().equals(next.groups());
+                || GroupRules.needNewCode(present, next);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.concordat.change.internal;
 
 import io.concordat.config.Settings;
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -10,20 +11,26 @@ import java.util.TreeMap;
  * and check its digest. They refuse another format and further bytes, but keep texts with names that they do not know.
  * So a new part can only be such a text. No other class knows its name, and no setting can have that name.
  */
-public record ConfigurationEntries(Settings settings, RightsTable rights) {
+public record ConfigurationEntries(Settings settings, RightsTable rights, GroupRegistry registry) {
     private static final String RIGHTS = "clients.rights";
+    private static final String REGISTRY = "groups.registry";
 
     public ConfigurationEntries {
-        if (settings.values().containsKey(RIGHTS)) {
-            throw new IllegalArgumentException(RIGHTS + " is no setting");
+        for (String name : List.of(RIGHTS, REGISTRY)) {
+            if (settings.values().containsKey(name)) {
+                throw new IllegalArgumentException(name + " is no setting");
+            }
         }
     }
 
-    /** A configuration without rights has the texts, and so the digest, that release 0.3 gives it. */
+    /** A configuration without these parts has the texts, and so the digest, that release 0.3 gives it. */
     public SortedMap<String, String> encode() {
         SortedMap<String, String> texts = new TreeMap<>(settings.values());
         if (!rights.isEmpty()) {
             texts.put(RIGHTS, rights.encode());
+        }
+        if (!registry.equals(GroupRegistry.NONE)) {
+            texts.put(REGISTRY, registry.encode());
         }
         return texts;
     }
@@ -32,6 +39,8 @@ public record ConfigurationEntries(Settings settings, RightsTable rights) {
     public static ConfigurationEntries decode(SortedMap<String, String> texts) {
         SortedMap<String, String> settings = new TreeMap<>(texts);
         RightsTable rights = RightsTable.decode(Objects.requireNonNullElse(settings.remove(RIGHTS), ""));
-        return new ConfigurationEntries(new Settings(settings), rights);
+        String registry = settings.remove(REGISTRY);
+        return new ConfigurationEntries(
+                new Settings(settings), rights, registry == null ? GroupRegistry.NONE : GroupRegistry.decode(registry));
     }
 }

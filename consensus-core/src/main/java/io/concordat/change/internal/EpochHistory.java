@@ -3,6 +3,7 @@ package io.concordat.change.internal;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
@@ -31,6 +32,7 @@ public final class EpochHistory {
     private final Roster first;
     private final int group;
     private final long since;
+    private final long floor;
     private final List<HandoverCertificate> certificates;
     private final @Nullable Configuration configuration;
 
@@ -44,6 +46,11 @@ public final class EpochHistory {
         this.first = of.first;
         this.group = group;
         this.since = since;
+        // Each configuration with the group has its floor, but a history may be without a configuration.
+        Configuration naming = configuration == null ? of.configuration : configuration;
+        this.floor = naming == null
+                ? of.floor
+                : naming.group(group).map(naming::floorOf).orElse(of.floor);
         this.certificates = List.copyOf(certificates);
         this.configuration = configuration;
     }
@@ -54,6 +61,7 @@ public final class EpochHistory {
         this.first = first;
         this.group = 0;
         this.since = 0;
+        this.floor = 0;
         this.certificates = List.of();
         this.configuration = null;
     }
@@ -84,6 +92,11 @@ public final class EpochHistory {
     /** The epoch in which the group began. */
     public long since() {
         return since;
+    }
+
+    /** The index after which the log of the group has begun. See {@link Configuration#floorOf}. */
+    public long floor() {
+        return floor;
     }
 
     /** The newest epoch. */
@@ -120,7 +133,12 @@ public final class EpochHistory {
 
     /** The entry before the first one of {@code epoch}. */
     public LogTail boundary(long epoch) {
-        return epoch <= since ? LogTail.EMPTY : into(epoch).handover().boundary();
+        if (epoch > since) {
+            return into(epoch).handover().boundary();
+        }
+        return floor == 0
+                ? LogTail.EMPTY
+                : new LogTail(0, floor, Hash.of(context(since).prefix()));
     }
 
     /** The epoch of the entry at {@code index}, as far as this history knows. */
@@ -175,8 +193,9 @@ public final class EpochHistory {
                 if (wrong != null) {
                     throw new MalformedException("the certificate of epoch " + (epoch + 1) + " is invalid: " + wrong);
                 }
-                all.add(next);
-                voters = next.handover().next();
+                HandoverCertificate kept = sharing(next, voters);
+                all.add(kept);
+                voters = kept.handover().next();
             }
         }
         Configuration offered = update.configuration();
@@ -187,5 +206,24 @@ public final class EpochHistory {
             throw new MalformedException("the configuration of epoch " + all.size() + " is not the certified one");
         }
         return offered.equals(configuration) ? this : new EpochHistory(this, group, since, all, offered);
+    }
+
+    /** Each group keeps all its certificates, and most of them repeat the members of the one before. */
+    private HandoverCertificate sharing(HandoverCertificate certificate, Roster before) {
+        Handover own = certificate.handover();
+        GroupContext ended =
+                new GroupContext(cluster, own.ended().group(), own.ended().epoch());
+        return own.next().equals(before)
+                ? new HandoverCertificate(
+                        new Handover(
+                                ended,
+                                own.index(),
+                                own.hash(),
+                                own.clusterNanos(),
+                                before,
+                                own.configuration(),
+                                own.ready()),
+                        certificate.signatures())
+                : certificate;
     }
 }

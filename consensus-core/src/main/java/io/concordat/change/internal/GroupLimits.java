@@ -5,8 +5,12 @@ import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
 import io.concordat.config.internal.ByteSizes;
 import java.math.BigInteger;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The bounds of one group's state, in bytes of memory that its entries are estimated to take. */
 public record GroupLimits(long state, long perClient) {
@@ -57,6 +61,21 @@ public record GroupLimits(long state, long perClient) {
             }
         }
         return bounds;
+    }
+
+    /** {@code agreed} without the bounds of the groups with these names. */
+    public static Settings without(Settings agreed, Collection<String> groups) {
+        if (Collections.disjoint(byGroup(agreed).keySet(), groups)) {
+            return agreed;
+        }
+        TreeMap<String, String> values = new TreeMap<>(agreed.values());
+        values.put(
+                BY_GROUP,
+                Stream.of(agreed.text(BY_GROUP, "").split(",", -1))
+                        .filter(entry -> !groups.contains(
+                                entry.substring(0, entry.indexOf('=')).strip()))
+                        .collect(Collectors.joining(",")));
+        return new Settings(values);
     }
 
     private static String refusal(String entry) {

@@ -19,6 +19,10 @@ public record MachineVersions(List<Supplier<StateMachine>> oldestFirst) implemen
     }
 
     public static Supplier<StateMachine> append(Supplier<StateMachine> older, Supplier<StateMachine> newer) {
+        if (of(older).get(0) instanceof MachineOfType != of(newer).get(0) instanceof MachineOfType) {
+            throw new IllegalArgumentException(
+                    "a type and the state machine of a single group cannot have the same name");
+        }
         return new MachineVersions(
                 Stream.concat(of(older).stream(), of(newer).stream()).toList());
     }

@@ -65,6 +65,14 @@ public record RightsTable(SortedMap<Bytes, List<Grant>> byKey) {
         return new RightsTable(changed);
     }
 
+    /** Without the grants for {@code groups}. A key that loses its last one can do nothing. */
+    public RightsTable withoutGroups(Collection<Integer> groups) {
+        TreeMap<Bytes, List<Grant>> changed = new TreeMap<>(byKey);
+        changed.replaceAll((key, grants) ->
+                grants.stream().filter(grant -> !groups.contains(grant.group)).toList());
+        return new RightsTable(changed);
+    }
+
     /** Text, for {@link ConfigurationEntries} and {@link EpochSettings}. Empty for {@link #NONE}. */
     public String encode() {
         ByteWriter out = new ByteWriter(256);

@@ -1,6 +1,8 @@
 package io.concordat.engine.disk;
 
 import java.io.IOException;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** A node's disk, as the log and the snapshots use it. */
 public interface Disk extends AutoCloseable {
@@ -11,6 +13,17 @@ public interface Disk extends AutoCloseable {
 
     /** The group's folder for snapshots; the same object at every call. */
     SnapshotFolder snapshots(int group) throws IOException;
+
+    /** The groups that have slots or a folder. May block. */
+    default SortedSet<Integer> groups() throws IOException {
+        return new TreeSet<>();
+    }
+
+    /**
+     * Deletes the slots and the folder of a group that was removed from the cluster. Its slots are not in use any more;
+     * later writes to its folder may fail. A crash may leave any part. Blocks.
+     */
+    default void remove(int group) throws IOException {}
 
     /**
      * Whether so little space is free that a replica may only write its votes and its watermark. Once true, it stays

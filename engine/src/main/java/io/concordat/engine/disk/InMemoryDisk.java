@@ -4,7 +4,9 @@ import io.concordat.bytes.Bytes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -57,6 +59,29 @@ public final class InMemoryDisk implements Disk {
     public InMemoryFolder snapshots(int group) {
         synchronized (folders) {
             return folders.computeIfAbsent(group, g -> new InMemoryFolder());
+        }
+    }
+
+    @Override
+    public SortedSet<Integer> groups() {
+        SortedSet<Integer> groups = new TreeSet<>();
+        synchronized (slots) {
+            groups.addAll(slots.keySet());
+        }
+        synchronized (folders) {
+            groups.addAll(folders.keySet());
+        }
+        return groups;
+    }
+
+    @Override
+    public void remove(int group) throws IOException {
+        mustBeOpen();
+        synchronized (folders) {
+            folders.remove(group);
+        }
+        synchronized (slots) {
+            slots.remove(group);
         }
     }
 

@@ -3,10 +3,13 @@ package io.concordat.spring.internal;
 import io.concordat.NodeBuilder;
 import io.concordat.api.StateMachine;
 import io.concordat.spring.HostedMachine;
+import io.concordat.spring.HostedType;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.springframework.aop.framework.Advised;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
@@ -20,6 +23,18 @@ final class MachineBeans {
             Map<String, StateMachine> machines,
             ConfigurableListableBeanFactory beans) {
         Set<String> covered = new HashSet<>();
+        Map<String, HostedType> types = beans.getBeansOfType(HostedType.class);
+        types.forEach((name, type) -> {
+            builder.hostType(type.type(), group -> withoutProxy(type.machines().apply(group)));
+            covered.add(type.type());
+            covered.addAll(List.of(beans.getDependenciesForBean(name)));
+        });
+        List<Supplier<StateMachine>> suppliers = Stream.concat(
+                        hosted.values().stream().map(HostedMachine::machines),
+                        types.values().stream()
+                                .<Supplier<StateMachine>>map(
+                                        type -> () -> type.machines().apply(type.type())))
+                .toList();
         hosted.forEach((name, machine) -> {
             builder.host(machine.group(), () -> withoutProxy(machine.machines().get()));
             covered.add(machine.group());
@@ -30,15 +45,15 @@ final class MachineBeans {
                 return;
             }
             StateMachine machine = withoutProxy(bean);
-            if (hosted.values().stream().noneMatch(each -> supplies(each, machine, beans.isPrototype(name)))) {
+            if (suppliers.stream().noneMatch(each -> supplies(each, machine, beans.isPrototype(name)))) {
                 builder.host(name, machine);
             }
         });
     }
 
     /** Spring records no dependency on a bean that is looked up later, as through an {@code ObjectProvider}. */
-    private static boolean supplies(HostedMachine hosted, StateMachine bean, boolean prototype) {
-        StateMachine supplied = withoutProxy(hosted.machines().get());
+    private static boolean supplies(Supplier<StateMachine> hosted, StateMachine bean, boolean prototype) {
+        StateMachine supplied = withoutProxy(hosted.get());
         return prototype ? bean.getClass().isInstance(supplied) : supplied == bean;
     }
 

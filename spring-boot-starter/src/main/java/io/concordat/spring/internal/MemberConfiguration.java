@@ -8,6 +8,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.spring.HostedMachine;
+import io.concordat.spring.HostedType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +83,7 @@ public final class MemberConfiguration {
     @Bean
     SmartInitializingSingleton concordatUnhostedMachines(ListableBeanFactory beans) {
         return () -> {
-            List<String> machines = names(beans, HostedMachine.class, StateMachine.class);
+            List<String> machines = names(beans, HostedMachine.class, HostedType.class, StateMachine.class);
             if (!machines.isEmpty()
                     && names(beans, Node.class, ConcordatClient.class).isEmpty()) {
                 LogFactory.getLog(MemberConfiguration.class)

@@ -53,7 +53,10 @@ public final class CommonVersions {
         int revision =
                 voters.values().stream().mapToInt(Abilities::revision).min().orElse(0);
         Configuration next = present.withRevision(Math.max(revision, present.revision()));
-        for (GroupDefinition group : present.groups()) {
+        for (Map.Entry<String, String> type : present.types().entrySet()) {
+            next = next.withType(type.getKey(), ofType(type.getKey(), type.getValue()));
+        }
+        for (GroupDefinition group : withoutType(present)) {
             List<String> versions = new ArrayList<>();
             for (int i = 0; i < group.versions().size(); i++) {
                 String now = group.versions().get(i);
@@ -67,6 +70,12 @@ public final class CommonVersions {
         return next;
     }
 
+    private static List<GroupDefinition> withoutType(Configuration present) {
+        return present.groups().stream()
+                .filter(group -> present.typeOf(group).isEmpty())
+                .toList();
+    }
+
     /** A sentence for each revision and version that is newer than the active one, and that only some voters have. */
     public List<String> heldBack(Configuration present) {
         SortedSet<String> sentences = new TreeSet<>();
@@ -76,7 +85,10 @@ public final class CommonVersions {
                 sentences.add(sentence("engine revision " + voter.revision(), without));
             }
         }
-        for (GroupDefinition group : present.groups()) {
+        present.types()
+                .forEach((type, version) -> sentences.addAll(
+                        heldBack(type, each -> each.machines().getOrDefault(type, List.of()), version)));
+        for (GroupDefinition group : withoutType(present)) {
             for (int i = 0; i < group.versions().size(); i++) {
                 boolean machine = group.services().isEmpty();
                 String name = machine ? group.name() : group.services().get(i);
@@ -128,6 +140,10 @@ public final class CommonVersions {
                 "a state machine for the group '" + group + "'",
                 each -> each.machines().getOrDefault(group, List.of()),
                 present);
+    }
+
+    public String ofType(String type, @Nullable String present) {
+        return newest("the type '" + type + "'", each -> each.machines().getOrDefault(type, List.of()), present);
     }
 
     private String newest(String what, Function<Abilities, List<String>> versions, @Nullable String present) {

@@ -482,7 +482,8 @@ public final class RunningChange {
             List<Integer> settled = poll.answers.values().stream()
                     .filter(report -> report.settledIn(configuration.epoch())
                             && configuration.groups().stream()
-                                    .allMatch(group -> report.groups().containsKey(group.id())))
+                                    .allMatch(group -> report.groups().containsKey(group.id())
+                                            || report.configuration().hasRemoved(group.id())))
                     .map(NodeReport::node)
                     .toList();
             if (proved && Survey.isQuorum(roster, settled)) {

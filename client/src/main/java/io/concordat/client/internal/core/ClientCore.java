@@ -8,6 +8,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.NodeOperations;
+import io.concordat.change.internal.RemovedGroup;
 import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.CloseHooks;
 import io.concordat.client.internal.Durations;
@@ -65,6 +66,10 @@ public final class ClientCore {
     public final LimitsRefresh refresh;
     public final SessionTable sessions;
     public final CloseHooks services = new CloseHooks();
+
+    /** The index before the first batch of the group. */
+    public final long floor;
+
     private final SortedMap<Integer, Rejection> rejections = new TreeMap<>();
     private final IdempotentRequests calls;
     private final UnorderedReads reads;
@@ -102,6 +107,13 @@ public final class ClientCore {
         this.replicas = new ReplicaReads(context, connections, calls);
         this.stopListening =
                 known == null ? () -> {} : known.listen(longer -> context.loop.execute(this::enterNewestEpoch));
+        Configuration newest = known == null ? null : known.newestConfiguration();
+        this.floor = newest == null
+                ? 0
+                : newest.group(first.group()).map(newest::floorOf).orElse(0L);
+        if (newest != null && newest.hasRemoved(first.group())) {
+            context.loop.execute(this::enterNewestEpoch);
+        }
     }
 
     private static ClientSetup setupIn(ClientSetup earlier, KnownEpochs known, EpochHistory history) {
@@ -282,10 +294,26 @@ public final class ClientCore {
     }
 
     public void closeNow() {
+        closeNow(ErrorCode.NO_QUORUM, "the client was closed");
+    }
+
+    /** Closes for good if the group was removed. Its number is never used again, so no call reaches a later group. */
+    private boolean closesAsRemoved() {
+        if (!known().hasRemoved(context.setup.group())) {
+            return false;
+        }
+        context.markRemoved();
+        closeNow(RemovedGroup.CODE, RemovedGroup.message(context.groupName));
+        context.deliver(() ->
+                Futures.whenDone(services.run(), () -> context.setup.runtime().release(context.loop)));
+        return true;
+    }
+
+    private void closeNow(ErrorCode code, String why) {
         if (!context.isClosed()) {
             context.markClosed();
             stopListening.run();
-            endAll(ErrorCode.NO_QUORUM, "the client was closed");
+            endAll(code, why);
             connections.all().forEach(connection -> connection.drop("CONNECTION_LOST", "closed"));
             wakeUp.cancel();
             context.setup.dialer().close();
@@ -379,6 +407,9 @@ public final class ClientCore {
             if (named > epoch && epoch() > epoch) {
                 enterNewestEpoch();
             }
+            if (context.isClosed()) {
+                return;
+            }
             follower.named(connection.node(), named);
             if (answer instanceof Answer.OwnStatement) {
                 accepted(connection, answer);
@@ -455,7 +486,7 @@ public final class ClientCore {
 
     /** Runs after {@link #known} has grown. */
     private void enterNewestEpoch() {
-        if (known == null || context.isClosed()) {
+        if (known == null || context.isClosed() || closesAsRemoved()) {
             return;
         }
         EpochHistory history = known.history();

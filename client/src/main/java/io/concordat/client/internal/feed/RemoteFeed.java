@@ -4,6 +4,7 @@ import io.concordat.api.Changes;
 import io.concordat.api.Subscription;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.RemovedGroup;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.link.ClientContext;
@@ -58,11 +59,18 @@ public final class RemoteFeed {
     /** Any thread. The subscription ends with the client. A {@code preferred} learner is the only source. */
     public static Subscription start(
             ClientCore client, String group, int preferred, long afterIndex, Changes.Listener listener) {
-        RemoteFeed feed =
-                new RemoteFeed(client, group, preferred, afterIndex, Objects.requireNonNull(listener, "listener"));
+        RemoteFeed feed = new RemoteFeed(
+                client,
+                group,
+                preferred,
+                afterIndex == 0 ? client.floor : afterIndex,
+                Objects.requireNonNull(listener, "listener"));
         client.services.add(
                 () -> {
-                    feed.delivery.end(null);
+                    feed.delivery.end(
+                            client.context.isRemoved()
+                                    ? new ClientException(RemovedGroup.CODE, RemovedGroup.message(group))
+                                    : null);
                     return CompletableFuture.completedFuture(null);
                 },
                 feed.delivery.ended());
@@ -71,7 +79,7 @@ public final class RemoteFeed {
     }
 
     private void advance() {
-        if (!delivery.isOver()) {
+        if (!delivery.isOver() && !context.isRemoved()) {
             followEpoch();
             takeVouched();
             endIfRefused();
@@ -169,8 +177,8 @@ public final class RemoteFeed {
         if (sources.stream().filter(FeedSource::lacksFirstIndex).count() >= quorum) {
             delivery.end(new ClientException(
                     ErrorCode.USAGE,
-                    "the group has never reached index " + afterIndex + ". If the group was created"
-                            + " again since that index was stored, load the state again and listen after its index"));
+                    "the group has never reached index " + afterIndex + ". If that index is from"
+                            + " another cluster, load the state again and listen after its index"));
         }
     }
 

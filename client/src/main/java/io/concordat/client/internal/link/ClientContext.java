@@ -24,7 +24,11 @@ public final class ClientContext {
     public final RandomSource random;
     public final FlowControl flow;
     public final ConnectionErrors errors;
+    /** For messages; empty if the client is known only by the number of its group. */
+    public volatile String groupName = "";
+
     private boolean closed;
+    private volatile boolean groupRemoved;
     private volatile long position;
 
     /** Starts the loop. {@code known} is null for a client that stays in epoch 0. */
@@ -44,6 +48,16 @@ public final class ClientContext {
 
     public void markClosed() {
         closed = true;
+    }
+
+    /** The client closes because its group was removed. */
+    public void markRemoved() {
+        groupRemoved = true;
+    }
+
+    /** Any thread. */
+    public boolean isRemoved() {
+        return groupRemoved;
     }
 
     /** The highest log index of an accepted answer. Any thread. */

@@ -1,6 +1,7 @@
 package io.concordat.client.internal.reads;
 
 import io.concordat.change.internal.CommandLimits;
+import io.concordat.change.internal.RemovedGroup;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.link.Backoff;
@@ -93,7 +94,9 @@ public final class IdempotentRequests {
         long id = nextId();
         Call call = new Call(request, request.question.frame(id), result);
         route(call);
-        if (context.isClosed()) {
+        if (context.isRemoved()) {
+            fail(call, RemovedGroup.CODE, RemovedGroup.message(context.groupName));
+        } else if (context.isClosed()) {
             fail(call, ErrorCode.NO_QUORUM, "the client is closed");
         } else if (isTooLong(call)) {
             failTooLong(call);

@@ -3,6 +3,7 @@ package io.concordat.client.internal.session;
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.RemovedGroup;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.routing.Router;
@@ -47,7 +48,10 @@ public final class SessionTable {
         SessionCore session = new SessionCore(context, router, refresh, this, terms);
         refresh.before(terms.timeToLive() > context.setup.limits().sessionLifeNanos(), () -> {
             if (context.isClosed() || leaving) {
-                session.end(new Outcome.Refused(ErrorCode.NO_QUORUM.name(), "the client is closed"));
+                session.end(
+                        context.isRemoved()
+                                ? RemovedGroup.refusal(context.groupName)
+                                : new Outcome.Refused(ErrorCode.NO_QUORUM.name(), "the client is closed"));
             } else if (!session.hasEnded()) {
                 add(session, nonce);
                 session.pump();

@@ -548,7 +548,7 @@ public final class Applier {
 
     /** For requests of other threads, which may still reach a replica that has left its epoch. */
     private void onLoopOr(Runnable afterLeaving, Runnable task) {
-        loop.execute(() -> (left ? afterLeaving : guarded(task)).run());
+        loop.execute(() -> (left || stopped ? afterLeaving : guarded(task)).run());
     }
 
     /** False if the question fails, or is not asked any more. */

@@ -8,7 +8,9 @@ import io.concordat.runtime.HostRuntime.Loop;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /** The parts of one group at one node that outlast its epochs. */
 public final class GroupParts {
@@ -32,6 +34,7 @@ public final class GroupParts {
     public final List<Runnable> roleListeners = new CopyOnWriteArrayList<>();
 
     private final Map<String, Loop> loops = new TreeMap<>();
+    private volatile boolean removed;
 
     public GroupParts(NodeParts node, OpenedGroup opened, PeerOutput peers) {
         this.node = node;
@@ -56,7 +59,29 @@ public final class GroupParts {
 
     /** For calls of the state machine: one loop for each purpose, made at its first use. */
     public synchronized Loop loop(String purpose) {
-        return loops.computeIfAbsent(purpose, same -> node.shared().machineLoop(id, purpose + "-" + name));
+        return loops.computeIfAbsent(
+                purpose,
+                same -> removed
+                        ? node.setup().runtime().newPooledLoop(purpose)
+                        : node.shared().machineLoop(id, purpose + "-" + name));
+    }
+
+    /** The group was removed from the cluster. Its late tasks may fail from now on, and that does not stop the node. */
+    public void markRemoved() {
+        removed = true;
+    }
+
+    /** Gives the threads of a removed group back. Completes when the tasks that it has submitted have ended. */
+    public CompletableFuture<Void> releaseLoops() {
+        List<Loop> own;
+        synchronized (this) {
+            own = List.copyOf(loops.values());
+        }
+        CompletableFuture<Void> ended = CompletableFuture.allOf(Stream.concat(own.stream(), Stream.of(node.readLoop()))
+                .map(each -> CompletableFuture.runAsync(() -> {}, each))
+                .toArray(CompletableFuture[]::new));
+        own.forEach(node.setup().runtime()::release);
+        return ended;
     }
 
     /**
@@ -87,6 +112,8 @@ public final class GroupParts {
     /** Stops the whole node. Any thread, any number of times. */
     public void fail(String reason) {
         peers.stop();
-        node.failed().accept("group " + name + ": " + reason);
+        if (!removed) {
+            node.failed().accept("group " + name + ": " + reason);
+        }
     }
 }

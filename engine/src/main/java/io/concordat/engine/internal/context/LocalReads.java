@@ -218,10 +218,13 @@ public final class LocalReads {
 
     /** Refuses all waiting and later reads. */
     public void stop(String reason) {
-        Outcome.Refused refusal = notReady(reason);
+        stop(notReady(reason));
+    }
+
+    public void stop(Outcome.Refused refusal) {
         List<Read> left;
         synchronized (this) {
-            stopped = refusal;
+            stopped = stopped == null ? refusal : stopped;
             left = List.copyOf(byDeadline);
         }
         left.forEach(read -> finish(read, refusal));

@@ -1,13 +1,16 @@
 package io.concordat.engine.internal.epoch;
 
+import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.StartRefused;
 import java.io.IOException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +46,14 @@ public interface EpochHost {
     Signer signer(Bytes publicKey);
 
     Abilities abilities();
+
+    /**
+     * Machines through which the durable store of a removed group is found; null if this node has none. {@code last}
+     * is a configuration with that group. The node need not have its versions.
+     */
+    default @Nullable Supplier<StateMachine> machinesOfRemoved(GroupDefinition group, Configuration last) {
+        return null;
+    }
 
     /** The room for groups that have a turn at once. A Raft group counts three times, and a PBFT group twice. */
     default int electionTurns() {

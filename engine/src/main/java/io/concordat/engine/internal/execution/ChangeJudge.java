@@ -94,6 +94,9 @@ public record ChangeJudge(EpochHistory history, Verifier verifier) {
         if (!adoption.next().digest().equals(adoption.certificate().handover().configuration())) {
             return "the configuration is not the certified one";
         }
+        if (adoption.next().group(history.group()).isEmpty()) {
+            return "this group was removed, so it has no next epoch";
+        }
         return adoption.certificate()
                 .violation(new GroupContext(history.cluster(), 0, history.epoch()), history.roster(), verifier);
     }

@@ -56,7 +56,7 @@ public final class GroupMachine {
 
     private final GroupContext context;
     private final EpochRules rules;
-    private final long floor;
+    private final long restoreFloor;
     /** The machine's version in the epoch before, if this state is the base of its epoch. */
     private final @Nullable String earlierVersion;
 
@@ -96,7 +96,7 @@ public final class GroupMachine {
         EpochStart epoch = EpochSettings.decode(settings);
         this.rules = OldEpochRules.orPresent(epoch.revision());
         state.follow(rules.fingerprints());
-        this.floor = epoch.restoreFloor();
+        this.restoreFloor = epoch.restoreFloor();
         this.bounds = StateQuota.Bounds.of(settings, context.group());
         StateQuota quota = new StateQuota(state, bounds);
         this.sessions = new Sessions(state, limits, quota);
@@ -320,6 +320,7 @@ public final class GroupMachine {
 
     /** At the first entry of an epoch. In a restored cluster, all code gets the floor before its first command. */
     private void giveFloor() {
+        long floor = Math.max(restoreFloor, judge == null ? 0 : judge.history().floor());
         Restoration restored = Restoration.read(state);
         if (restored != null) {
             Restoration.remove(state);

@@ -13,6 +13,7 @@ import io.concordat.engine.internal.context.GroupParts;
 import io.concordat.engine.internal.context.KeptSnapshots;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.epoch.BaseFetch;
+import io.concordat.engine.internal.epoch.EntrySnapshot;
 import io.concordat.engine.internal.epoch.EpochLinks;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.epoch.LaterOffers;
@@ -27,6 +28,7 @@ import io.concordat.protocol.Message;
 import io.concordat.protocol.ProofRules.ProofContext;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -46,6 +48,7 @@ final class EpochCatchUp {
     private @Nullable EpochHistory goal;
     private @Nullable TailFetch tail;
     private @Nullable BaseFetch base;
+    private boolean writesFirstSnapshot;
 
     /** {@code post} runs a task on the loop, from any thread. */
     EpochCatchUp(
@@ -79,6 +82,10 @@ final class EpochCatchUp {
         goal = known;
         Replica replica = current.get();
         LogTail boundary = known.boundary(known.epoch());
+        if (known.epoch() == known.since() && known.floor() > 0) {
+            writeFirstSnapshot(known);
+            return;
+        }
         // A state that differs must not become the base of the next epoch.
         boolean next = replica != null
                 && !parts.standing.outvoted()
@@ -115,6 +122,31 @@ final class EpochCatchUp {
         }
     }
 
+    /** After a failure, as on a full disk, the next step tries again. */
+    private void writeFirstSnapshot(EpochHistory first) {
+        if (writesFirstSnapshot) {
+            return;
+        }
+        writesFirstSnapshot = true;
+        parts.node.setup().runtime().pool().execute(() -> {
+            try {
+                EntrySnapshot written = FirstSnapshot.write(parts.snapshots.store, first);
+                post.accept(() -> {
+                    if (goal != null && goal.epoch() == first.epoch()) {
+                        abandon();
+                        entry.enter(first, written);
+                    }
+                });
+            } catch (IOException e) {
+                post.accept(() -> {
+                    writesFirstSnapshot = false;
+                    parts.conditions.raise(
+                            Condition.JOINING, "its first snapshot cannot be written: " + e.getMessage());
+                });
+            }
+        });
+    }
+
     private void fetchBase(EpochHistory known) {
         if (base == null) {
             parts.snapshots.store.checkpoints().findWith(() -> {
@@ -145,7 +177,7 @@ final class EpochCatchUp {
         }
     }
 
-    private void abandon() {
+    void abandon() {
         if (base != null) {
             base.abandon();
         }

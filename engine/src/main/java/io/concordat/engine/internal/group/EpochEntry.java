@@ -38,11 +38,17 @@ import org.slf4j.Logger;
 public final class EpochEntry {
     private static final Logger LOG = Logs.of(EpochEntry.class);
 
+    /** A start does not look for old configurations. They are among so many epochs before the one of its log. */
+    private static final int UNPRUNED_EPOCHS = 8;
+
     private final GroupParts parts;
     private final CurrentReplica current;
     private final Owner owner;
     private volatile @Nullable EpochHistory entered;
     private boolean busy;
+
+    /** The configurations of earlier epochs are deleted. */
+    private long oldestConfiguration;
 
     /** Whether promises are missing, while no replica keeps track of it. */
     private boolean stateLost;
@@ -89,6 +95,8 @@ public final class EpochEntry {
         this.current = current;
         this.owner = owner;
         this.entered = opened.begun() ? opened.known() : null;
+        this.oldestConfiguration =
+                Math.max(opened.known().since(), opened.known().epoch() - UNPRUNED_EPOCHS);
         this.stateLost = opened.log().recovery() instanceof Recovery.StateLoss;
     }
 
@@ -189,7 +197,7 @@ public final class EpochEntry {
 
     private List<RecordOp> records(EpochHistory next, Source source, @Nullable SnapshotMark marked) {
         long stored = entered == null ? 0 : entered.epoch();
-        List<RecordOp> ops = new ArrayList<>();
+        List<RecordOp> ops = new ArrayList<>(pruneConfigurations(next, stored, marked));
         EntrySnapshot later = source.later(next);
         if (later != null) {
             ops.addAll(EpochRecords.enterAt(next, stored, later.mark()));
@@ -202,6 +210,19 @@ public final class EpochEntry {
         }
         ops.addAll(EpochRecords.enter(next, stored));
         return ops;
+    }
+
+    /** A start needs the configurations of the epochs whose entries it may execute again. */
+    private List<RecordOp> pruneConfigurations(EpochHistory next, long stored, @Nullable SnapshotMark marked) {
+        Replica old = current.get();
+        long from = oldestConfiguration;
+        if (marked != null) {
+            oldestConfiguration = Math.min(stored, next.epochAt(marked.index() + 1));
+        } else if (old != null && !old.holdsEarlierEpochs()) {
+            oldestConfiguration = stored;
+        }
+        oldestConfiguration = Math.max(from, oldestConfiguration);
+        return EpochRecords.deleteConfigurations(from, oldestConfiguration);
     }
 
     /** The base of the ending epoch if the log still begins before it: frequent changes must not let the log grow. */

@@ -6,6 +6,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.MemberNames;
+import io.concordat.change.internal.RemovedGroup;
 import io.concordat.config.Membership;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.Conditions;
@@ -61,6 +62,7 @@ public final class GroupHost {
     private final PeerTraffic peers;
     private final IdleGroups idle;
     private final Owner owner;
+    private final long floor;
     private final Links links = new Links();
     private final EpochExchange exchange;
     private final EpochCatchUp catchUp;
@@ -90,6 +92,7 @@ public final class GroupHost {
         this.parts = new GroupParts(node, opened, peers);
         this.idle = idle;
         this.owner = owner;
+        this.floor = opened.known().floor();
         this.current = new CurrentReplica(parts);
         this.entry = new EpochEntry(parts, current, opened, new FromEntry());
         this.exchange = new EpochExchange(opened.known(), links, node.verifier(), this::learned);
@@ -261,6 +264,11 @@ public final class GroupHost {
         return parts.name;
     }
 
+    /** See {@link EpochHistory#floor}. */
+    public long floor() {
+        return floor;
+    }
+
     public Conditions conditions() {
         return parts.conditions;
     }
@@ -379,6 +387,29 @@ public final class GroupHost {
         } else {
             replica.stop(code, reason, then);
         }
+    }
+
+    /**
+     * Stops permanently, because the group is not part of {@code epoch}. Its clients are sent to that epoch, where they
+     * learn why. Completes when its state machine is no longer called.
+     */
+    public CompletableFuture<Void> remove(long epoch) {
+        parts.markRemoved();
+        stopped = true;
+        parts.localReads.stop(RemovedGroup.refusal(parts.name));
+        parts.conditions.raise(Condition.CLOSED, RemovedGroup.message(parts.name));
+        parts.roleChanged();
+        replayed.complete(null);
+        CompletableFuture<Void> left = new CompletableFuture<>();
+        parts.loop.execute(() -> {
+            catchUp.abandon();
+            Replica replica = current.get();
+            if (replica != null && !replica.stopped) {
+                replica.leave(epoch, List.of(), false, state -> {});
+            }
+            stop(ErrorCode.LEADERSHIP_LOST, "the group was removed", () -> left.complete(null));
+        });
+        return left.thenCompose(done -> parts.releaseLoops());
     }
 
     private final class FromEntry implements EpochEntry.Owner {

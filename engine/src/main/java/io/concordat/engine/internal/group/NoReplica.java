@@ -1,10 +1,12 @@
 package io.concordat.engine.internal.group;
 
+import io.concordat.api.Condition;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
 import io.concordat.change.internal.Release;
+import io.concordat.change.internal.RemovedGroup;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.NodeParts;
@@ -16,10 +18,12 @@ import io.concordat.transport.ProofFrames;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.wire.ClientWire;
 import io.concordat.transport.wire.ClientWire.StatusReply;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** How a node answers clients for a group whose state it has not yet. */
+/** How a node answers clients for a group whose state it does not have yet, or not any more. */
 public final class NoReplica {
     public static final String WAITS = "it waits for the other members to send the state";
 
@@ -43,19 +47,35 @@ public final class NoReplica {
                 .build();
     }
 
+    public static StatusReply statusOfRemoved(NodeParts node, long epoch) {
+        return status(node, "", new TreeMap<>(Map.of(Condition.CLOSED, RemovedGroup.message("")))).toBuilder()
+                .setEpoch(epoch)
+                .build();
+    }
+
+    /** The answer names {@code epoch}, so the client fetches the proof of the removal. */
+    public static void answerForRemoved(ClientConnection client, Frame frame, NodeParts node, long epoch) {
+        // The request may repeat one that was executed.
+        ClientFrames.Refusal gone = new ClientFrames.Refusal(RemovedGroup.CODE, RemovedGroup.message(""), 0, false);
+        answer(client, frame, epoch, gone, () -> statusOfRemoved(node, epoch));
+    }
+
     public static void answer(ClientConnection client, Frame frame, Supplier<StatusReply> status) {
-        ClientFrames frames = new ClientFrames(frame.group(), 0);
-        ClientFrames.Refusal elsewhere = new ClientFrames.Refusal(ErrorCode.NOT_LEADER, WAITS);
+        answer(client, frame, 0, new ClientFrames.Refusal(ErrorCode.NOT_LEADER, WAITS), status);
+    }
+
+    private static void answer(
+            ClientConnection client, Frame frame, long epoch, ClientFrames.Refusal why, Supplier<StatusReply> status) {
+        ClientFrames frames = new ClientFrames(frame.group(), epoch);
         try {
             client.send(
                     switch (frame.kind()) {
-                        case BUNDLE ->
-                            frames.refused(Bundle.decode(frame.joinedPayload(), EpochRecords.ANY_SIZE), elsewhere);
+                        case BUNDLE -> frames.refused(Bundle.decode(frame.joinedPayload(), EpochRecords.ANY_SIZE), why);
                         case QUERY ->
                             frames.noAnswer(
                                     Protobuf.decode(ClientWire.Query.parser(), frame.header())
                                             .getId(),
-                                    elsewhere);
+                                    why);
                         case STATUS -> {
                             long id = Protobuf.decode(ClientWire.StatusRequest.parser(), frame.header())
                                     .getId();
@@ -70,10 +90,13 @@ public final class NoReplica {
                                     Protobuf.decode(ClientWire.AdminRequest.parser(), frame.header())
                                             .getId(),
                                     0,
-                                    new AdminRequest.Outcome.Refused(ErrorCode.NOT_LEADER, WAITS));
+                                    new AdminRequest.Outcome.Refused(why.error(), why.message()));
                         case PROOF ->
                             ProofFrames.refusal(
-                                    frame.group(), ProofFrames.question(frame).id(), ErrorCode.NOT_READY, WAITS);
+                                    frame.group(),
+                                    ProofFrames.question(frame).id(),
+                                    ErrorCode.NOT_READY,
+                                    why.message());
                         default -> throw new MalformedException("a client does not send " + frame.kind());
                     });
         } catch (MalformedException e) {

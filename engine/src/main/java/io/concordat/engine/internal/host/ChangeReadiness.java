@@ -10,6 +10,7 @@ import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.GroupRules;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
@@ -29,7 +30,9 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -107,22 +110,39 @@ final class ChangeReadiness {
                     "this change needs all voters to be ready, but the proposal does not require that");
         }
 
-        for (GroupHost group : groups.all()) {
+        for (GroupHost group : staying(next)) {
             String waiting = waiting(group, present);
             if (!waiting.isEmpty()) {
                 throw new StartRefused(ErrorCode.NOT_READY, "group " + group.name() + ": " + waiting);
             }
         }
+        for (GroupDefinition group : next.groups()) {
+            if (group.since() == next.epoch()
+                    && !groups.removed.erased(group.name()).isDone()) {
+                throw new StartRefused(
+                        ErrorCode.NOT_READY, "it still deletes the data of the removed group " + group.name());
+            }
+        }
         HostSetup setup = checked(next);
-        requireStatesFit(present, setup);
+        requireStatesFit(present, staying(next), setup);
+        boolean othersContinue = GroupRules.leavesOthersAlone(present, next);
 
         Signer signer = Objects.requireNonNull(node.signer(groups.history(), present.epoch()), "its key is missing");
         return CompletableFuture.allOf(next.groups().stream()
+                        .filter(group ->
+                                !othersContinue || !present.group(group.id()).equals(Optional.of(group)))
                         .map(group -> tryOut(present, group, setup))
                         .toArray(CompletableFuture[]::new))
                 .thenCompose(done -> node.writer()
                         .incarnationForReady(groups.logs(), node.incarnations().newestAtPeers()))
                 .thenApply(incarnation -> proposal.sign(signer, setup.cluster(), setup.self(), incarnation));
+    }
+
+    /** A group that is broken can still be removed. */
+    private List<GroupHost> staying(Configuration next) {
+        return groups.all().stream()
+                .filter(group -> !next.hasRemoved(group.parts.id))
+                .toList();
     }
 
     private HostSetup checked(Configuration next) throws StartRefused {
@@ -155,8 +175,8 @@ final class ChangeReadiness {
     }
 
     /** The heap is planned by the limits. A state above its limit could leave too little of it at the next start. */
-    private void requireStatesFit(Configuration present, HostSetup next) throws StartRefused {
-        for (GroupHost group : groups.all()) {
+    private void requireStatesFit(Configuration present, List<GroupHost> staying, HostSetup next) throws StartRefused {
+        for (GroupHost group : staying) {
             Replica replica = Objects.requireNonNull(group.current.get());
             long bound = EpochSettings.decode(next.settings())
                     .limitsOf(group.parts.id, next.settings())
@@ -176,9 +196,11 @@ final class ChangeReadiness {
     /** Opens the machine of the next epoch on the present state, or that of a new group on an empty one. */
     private CompletableFuture<Void> tryOut(Configuration present, GroupDefinition group, HostSetup setup) {
         GroupDefinition before = present.group(group.id()).orElse(null);
-        Replica replica = Objects.requireNonNull(Objects.requireNonNull(groups.get(before == null ? 0 : group.id()))
-                .current
-                .get());
+        GroupHost host = groups.get(before == null ? 0 : group.id());
+        if (host == null) {
+            return CompletableFuture.failedFuture(new StartRefused(ErrorCode.NOT_READY, "another change is under way"));
+        }
+        Replica replica = Objects.requireNonNull(host.current.get());
         MachineSource machines = new MachineSource(
                 ReplicaStart.group(setup, group.id()).machines(), new MachineCalls(group.name()), true);
         GroupContext context = ReplicaStart.context(setup, group.id());

@@ -49,14 +49,14 @@ public final class GroupOpener {
         this.incarnation = incarnation;
     }
 
-    /** The groups of the epoch that group 0 has entered. */
+    /** The groups of the epoch that group 0 has entered, without those that are known to be removed. */
     public List<OpenedGroup> openAll() throws StartRefused {
         try {
             EpochHistory origin =
                     new EpochHistory(host.cluster(), epochs.first().roster());
             EpochHistory deciding = naming("0", () -> Objects.requireNonNull(stored(origin)));
             long newest = Math.max(deciding.epoch(), epochs.known().epoch());
-            List<GroupDefinition> groups = configuration(deciding).groups();
+            List<GroupDefinition> groups = naming("0", () -> withoutRemoved(configuration(deciding)));
             GroupDefinition main = groups.get(0);
             List<OpenedGroup> opened = new ArrayList<>();
             opened.add(naming(main.name(), () -> restore(openFiles(main, deciding), newest)));
@@ -72,6 +72,17 @@ public final class GroupOpener {
         } catch (MachineFailure e) {
             throw e.refusal();
         }
+    }
+
+    private List<GroupDefinition> withoutRemoved(Configuration entered) throws IOException {
+        Configuration known = epochs.known().configuration();
+        Configuration newest = known != null && known.epoch() > entered.epoch() ? known : entered;
+        if (newest.groupFloor() > 0) {
+            new GroupEraser(host, epochs).eraseLeftovers(newest);
+        }
+        return entered.groups().stream()
+                .filter(group -> !newest.hasRemoved(group.id()))
+                .toList();
     }
 
     private interface Opening<T> {

@@ -44,13 +44,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of a node. Group 0 decides changes: the others follow it, and groups are added as it enters an epoch.
- * Thread-safe.
+ * The groups of a node. Group 0 decides changes: the others follow it, and groups are added and
+ * erased as it enters an epoch. Thread-safe.
  */
 public final class HostedGroups {
     private final NodeParts node;
     private final IdleGroups idle;
     private final GroupOpener opener;
+    final RemovedGroups removed;
     private final SortedMap<Integer, GroupHost> groups = new ConcurrentSkipListMap<>();
     private final GroupHost.Owner owner = new FromGroups();
     private volatile EpochHistory decided;
@@ -65,6 +66,7 @@ public final class HostedGroups {
         this.node = node;
         this.idle = idle;
         this.opener = opener;
+        this.removed = new RemovedGroups(node);
         this.newest = node.setup();
         EpochHistory stored = opened.get(0).known();
         EpochHistory beside = node.epochs().known();
@@ -143,6 +145,7 @@ public final class HostedGroups {
     /** No group is added any more. Returns all of them. */
     public synchronized List<GroupHost> close() {
         closed = true;
+        removed.close();
         return List.copyOf(groups.values());
     }
 
@@ -195,19 +198,46 @@ public final class HostedGroups {
         groups.values().forEach(group -> group.diskSpace(full));
     }
 
-    /** A client may hear of a new group before this node has it. Returns false if the cluster has no such group. */
-    public boolean answersFor(ClientConnection client, Frame frame) {
+    /** Whether this node knows that the group with this number was removed. */
+    public boolean hasRemoved(int id) {
         Configuration known = decided.configuration();
-        GroupDefinition group =
-                known == null ? null : known.group(frame.group()).orElse(null);
-        if (group != null) {
+        return known != null && known.hasRemoved(id);
+    }
+
+    /**
+     * For a group that this node does not host. A client may hear of a new group before this node does, and may miss a
+     * removal. Returns false if no client can have heard of such a group.
+     */
+    public boolean answersFor(ClientConnection client, Frame frame) {
+        Configuration known = newestKnown();
+        String name = known.group(frame.group()).map(GroupDefinition::name).orElse("");
+        if (known.hasRemoved(frame.group())) {
+            NoReplica.answerForRemoved(client, frame, node, known.epoch());
+        } else if (!name.isEmpty() || (!known.types().isEmpty() && frame.group() > known.lastGroup())) {
             NoReplica.answer(
                     client,
                     frame,
-                    () -> NoReplica.status(
-                            node, group.name(), new TreeMap<>(Map.of(Condition.JOINING, NoReplica.WAITS))));
+                    () -> NoReplica.status(node, name, new TreeMap<>(Map.of(Condition.JOINING, NoReplica.WAITS))));
+        } else {
+            return false;
         }
-        return group != null;
+        return true;
+    }
+
+    private Configuration newestKnown() {
+        return Objects.requireNonNullElse(decided.configuration(), node.epochs().first());
+    }
+
+    /** Takes {@code history} as the newest one, and stops the groups that it has removed. */
+    private synchronized void decide(EpochHistory history) {
+        Configuration before = newestKnown();
+        decided = history;
+        for (GroupHost group : closed ? List.<GroupHost>of() : groups.values()) {
+            if (hasRemoved(group.parts.id)) {
+                groups.remove(group.parts.id);
+                removed.stop(group, before, history.epoch());
+            }
+        }
     }
 
     /**
@@ -218,7 +248,7 @@ public final class HostedGroups {
         List<CompletableFuture<Void>> recorded = new ArrayList<>();
         for (GroupDefinition group :
                 Objects.requireNonNull(next.configuration()).groups()) {
-            if (!groups.containsKey(group.id())) {
+            if (!groups.containsKey(group.id()) && !hasRemoved(group.id())) {
                 OpenedGroup opened = opener.unbegun(
                         group,
                         next.forGroup(group.id(), group.since()),
@@ -235,6 +265,10 @@ public final class HostedGroups {
         CompletableFuture<Void> recorded = new CompletableFuture<>();
         if (closed) {
             return recorded;
+        }
+        if (hasRemoved(opened.definition().id())) {
+            // Within the last moment. The next start erases its empty files.
+            return CompletableFuture.completedFuture(null);
         }
         GroupHost group = new GroupHost(node, idle, opened, owner);
         groups.put(opened.definition().id(), group);
@@ -268,7 +302,7 @@ public final class HostedGroups {
         @Override
         public void learned(EpochHistory history) {
             if (history.group() == 0 && history.epoch() > decided.epoch()) {
-                decided = history;
+                decide(history);
                 node.incarnations().follow(history);
                 // A node that was away or wiped is greeted under keys that it learns of only now.
                 history.roster().members().forEach(member -> examine(member.node()));
@@ -306,8 +340,13 @@ public final class HostedGroups {
                 }
                 if (now.epoch() > configuration.epoch()) {
                     configuration = now;
-                    now.groups().forEach(group -> Objects.requireNonNull(groups.get(group.id()))
-                            .start());
+                    removed.entered(now);
+                    for (GroupHost group : groups.values()) {
+                        if (now.group(group.parts.id).isPresent()) {
+                            CompletableFuture<Void> unused =
+                                    removed.erased(group.name()).thenRun(group::start);
+                        }
+                    }
                     node.epochs().entered(now);
                 }
                 if (now.epoch() > settled

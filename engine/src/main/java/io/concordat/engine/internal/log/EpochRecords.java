@@ -27,12 +27,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How a log stores its epochs. They are records of the kind EXECUTION_RULES: at index 2e the certificate that begins
  * epoch e, at 2e+1 its configuration if the log has entered it. A log is in the last epoch that it has entered.
+ * Certificates stay for ever. A configuration lists all groups, so it stays only while the log may need it.
  */
 public final class EpochRecords {
     /** For entries that a quorum has committed under limits that may have been higher. */
@@ -94,6 +96,32 @@ public final class EpochRecords {
         }
     }
 
+    /** The newest configuration in the log of group {@code log} that has {@code group}; null if there is none. */
+    public static @Nullable Configuration newestWith(Disk disk, int log, int group) throws StorageException {
+        List<Long> epochs = new ArrayList<>();
+        Bytes from = RecordFormat.key(log, RecordKind.EXECUTION_RULES, 2);
+        LogContents.scan(disk.store(), from, RecordFormat.endOf(log, RecordKind.EXECUTION_RULES), (key, value) -> {
+            long index = LogContents.ChainWalk.decode(key, value, log, RecordKind.EXECUTION_RULES)
+                    .index();
+            return index % 2 == 0 || epochs.add(index / 2);
+        });
+        for (int i = epochs.size() - 1; i >= 0; i--) {
+            Configuration stored = configuration(disk, log, epochs.get(i));
+            if (stored != null && stored.group(group).isPresent()) {
+                return stored;
+            }
+        }
+        return null;
+    }
+
+    /** Deletes the configurations of the epochs from {@code from} up to, and without, {@code to}. */
+    public static List<RecordOp> deleteConfigurations(long from, long to) {
+        return LongStream.range(Math.max(1, from), to)
+                .<RecordOp>mapToObj(
+                        epoch -> new RecordOp.Delete(RecordKind.EXECUTION_RULES, 2 * epoch + 1, 2 * epoch + 2))
+                .toList();
+    }
+
     /** Records that a closed log, which began in the newest epoch of {@code history}, is in that epoch. Blocks. */
     public static void declareEntered(Disk disk, EpochHistory history) throws StorageException {
         Awaited written = new Awaited();
@@ -110,7 +138,9 @@ public final class EpochRecords {
     public static LogEntry first(EpochHistory history) {
         long epoch = history.epoch();
         LogTail boundary = history.boundary(epoch);
-        long nanos = boundary.index() == 0 ? 0 : history.into(epoch).handover().clusterNanos();
+        long nanos = boundary.index() == history.floor()
+                ? 0
+                : history.into(epoch).handover().clusterNanos();
         Batch batch = Batch.configuration(
                 boundary.index() + 1, nanos, 0, history.roster().membership(epoch));
         return LogChain.append(boundary.hash(), 0, batch, history.context(epoch));

@@ -101,14 +101,10 @@ public final class LogAudit {
         return walk(setup, slots, proofs, entry -> true);
     }
 
-    /** The groups that the log of group 0 names: none in epoch 0. */
-    public static List<Integer> groups(Disk disk, AuditTerms terms) throws StorageException {
+    /** The configuration that the log of group 0 is in; null in epoch 0. */
+    public static @Nullable Configuration configuration(Disk disk, AuditTerms terms) throws StorageException {
         Epochs epochs = terms.epochs();
-        Configuration present =
-                epochs == null ? null : deciding(disk, terms, epochs).configuration();
-        return present == null
-                ? List.of()
-                : present.groups().stream().map(GroupDefinition::id).toList();
+        return epochs == null ? null : deciding(disk, terms, epochs).configuration();
     }
 
     private static EpochHistory deciding(Disk disk, AuditTerms terms, Epochs epochs) throws StorageException {

@@ -124,6 +124,9 @@ public final class LogWriter {
      * is written together with the next other write, or after {@link #flush}.
      */
     public void submit(RecordLog log, LogWrite write, Listener listener) {
+        if (log.erased()) {
+            return;
+        }
         log.admit(write);
         Submission submission = new Submission(log, write, listener, null);
         if (write.deferrable()) {
@@ -142,6 +145,32 @@ public final class LogWriter {
     public void enter(RecordLog log, Entered entered, List<RecordOp> ops, Listener listener) {
         LogWrite write = log.admitEpoch(entered.history(), ops, entered.hardState(), entered.tail());
         wakeAfter(() -> queue.add(new Submission(log, write, listener, entered)));
+    }
+
+    /**
+     * Deletes all records of a group that was removed, and ignores its later writes. {@code then} runs when its slots
+     * are no longer in use, and not at all after a failure. On the thread that submits its writes.
+     */
+    public void erase(RecordLog log, Runnable then) {
+        Listener forget = new Listener() {
+            @Override
+            public void written(long ioSeq) {
+                stale.remove(log);
+                unsynced.remove(log);
+                if (slotSyncs == 0) {
+                    then.run();
+                } else {
+                    awaitSyncs.add(then);
+                }
+            }
+
+            @Override
+            public void failed(long ioSeq, String reason) {
+                // The next write of another group stops the node, and its next start erases the log.
+            }
+        };
+        LogWrite write = log.admitErasure();
+        wakeAfter(() -> queue.add(new Submission(log, write, forget, null)));
     }
 
     /** Writes what was submitted, deferrable writes included. */
@@ -208,7 +237,7 @@ public final class LogWriter {
                 }
                 log.slots().countOnFrom(boots);
             }
-            stale.addAll(logs);
+            logs.stream().filter(log -> !log.erased()).forEach(stale::add);
             awaitStale.add(() -> synced.complete(incarnation));
             urgent = true;
             if (drain.isEmpty()) {
@@ -225,7 +254,7 @@ public final class LogWriter {
 
     private void changeSlots(RecordLog log, BooleanSupplier change) {
         loop.execute(() -> {
-            if (change.getAsBoolean()) {
+            if (!log.erased() && change.getAsBoolean()) {
                 stale.add(log);
                 urgent = true;
                 if (drain.isEmpty()) {

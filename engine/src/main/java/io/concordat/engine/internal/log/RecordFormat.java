@@ -116,7 +116,7 @@ public final class RecordFormat {
             in.u64();
             int length = in.u32();
             // A restored log begins at an index of up to 53 bits, and PBFT numbers four records for each index.
-            boolean plausible = length >= 0 && length <= mostPayload && group >>> 16 == 0 && index >>> 56 == 0;
+            boolean plausible = length >= 0 && length <= mostPayload && group >>> 24 == 0 && index >>> 56 == 0;
             return plausible ? new Extent(group, kind, index, HEADER_LENGTH + length) : null;
         } catch (MalformedException e) {
             return null;

@@ -44,6 +44,7 @@ public final class RecordLog {
     private long highest;
     private volatile long durable;
     private long lastIoSeq;
+    private volatile boolean erased;
     private long promisedTerm;
 
     RecordLog(LogSetup setup, WatermarkSlots slots, long highest, long promisedTerm) {
@@ -184,6 +185,16 @@ public final class RecordLog {
         setup = setup.in(history);
         promisedTerm = hardState.term();
         return new LogWrite(++lastIoSeq, ops, hardState, tail);
+    }
+
+    /** The last write of a group that was removed. On the replica's loop. */
+    LogWrite admitErasure() {
+        erased = true;
+        return new LogWrite(++lastIoSeq, EpochRecords.deleteAll(), null, null);
+    }
+
+    boolean erased() {
+        return erased;
     }
 
     /** The number of the next write; it continues over epochs. On the replica's loop. */

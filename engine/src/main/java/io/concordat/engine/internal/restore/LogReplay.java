@@ -64,7 +64,7 @@ public final class LogReplay {
         /** The number of the node. */
         int self();
 
-        Supplier<StateMachine> machines(GroupDefinition group, Settings agreed);
+        Supplier<StateMachine> machines(GroupDefinition group, Configuration configuration);
 
         default Verifier verifier() {
             return new Ed25519Verifier();
@@ -113,8 +113,8 @@ public final class LogReplay {
         GroupContext context = new GroupContext(cluster, group.id(), configuration.epoch());
         Settings agreed = configuration.settings();
         StoreCheckpoints checkpoints = new StoreCheckpoints(cluster, group.id(), code.self());
-        MachineSource machines =
-                new MachineSource(code.machines(group, agreed), new MachineCalls(group.name()), false, checkpoints);
+        MachineSource machines = new MachineSource(
+                code.machines(group, configuration), new MachineCalls(group.name()), false, checkpoints);
         GroupMachine machine =
                 GroupMachine.empty(context, code.limits(agreed), EpochSettings.of(configuration), machines);
         machine.apply(LogChain.genesis(context, configuration.roster().membership(configuration.epoch())));
@@ -197,7 +197,7 @@ public final class LogReplay {
             return false;
         }
         Settings agreed = configuration().settings();
-        String version = MachineSource.version(definition().name(), code.machines(definition(), agreed));
+        String version = MachineSource.version(definition().name(), code.machines(definition(), configuration()));
         ExecutionRules now = ExecutionRules.of(code.limits(agreed), EpochSettings.of(configuration()), version);
         ExecutionRules before = ExecutionRules.decode(record.slice(Long.BYTES, record.length() - Long.BYTES));
         if (!before.equals(now)) {
@@ -226,10 +226,7 @@ public final class LogReplay {
     private MachineSource machines(boolean newRules) throws StorageException {
         GroupDefinition group = definition();
         return new MachineSource(
-                code.machines(group, configuration().settings()),
-                new MachineCalls(group.name()),
-                newRules,
-                checkpoints);
+                code.machines(group, configuration()), new MachineCalls(group.name()), newRules, checkpoints);
     }
 
     private static StorageException failed(String why) {

@@ -39,7 +39,9 @@ public final class ReplayedNode implements SavedStates {
         groups.put(0, main);
         EpochHistory entered = deciding.history();
         for (GroupDefinition group : main.newest().groups()) {
-            if (group.id() != 0 && group.since() <= entered.epoch()) {
+            if (group.id() != 0
+                    && group.since() <= entered.epoch()
+                    && (known == null || !known.hasRemoved(group.id()))) {
                 StoredLog log =
                         StoredLog.open(disk, code.self(), entered.forGroup(group.id(), group.since()), code.verifier());
                 if (log != null) {

@@ -10,6 +10,7 @@ import io.concordat.error.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -261,6 +262,23 @@ public final class StoreCheckpoints implements StoreKeeper {
                 }
             }
         }
+    }
+
+    /** Empties the store of a group that was removed, unless another group has it by now. May be repeated. */
+    public void discard(DurableStore used) throws IOException {
+        List<String> names = list(used);
+        if (!names.stream().allMatch(name -> name.startsWith(owner))) {
+            return;
+        }
+        if (names.contains(origin)) {
+            run("revert", () -> used.revert(origin));
+        }
+        // The origin goes last, because a repetition needs it.
+        for (String name :
+                names.stream().sorted(Comparator.comparing(origin::equals)).toList()) {
+            run("delete", () -> used.delete(name));
+        }
+        run("removed", used::removed);
     }
 
     /** All content of a checkpoint. */

@@ -165,7 +165,7 @@ class RestoredStateTest {
             }
 
             @Override
-            public Supplier<StateMachine> machines(GroupDefinition group, Settings agreed) {
+            public Supplier<StateMachine> machines(GroupDefinition group, Configuration configuration) {
                 return Diary::new;
             }
         });

@@ -1,8 +1,10 @@
 package io.concordat.node.internal.code;
 
 import io.concordat.api.StateMachine;
+import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Abilities;
+import io.concordat.change.internal.MachineOfType;
 import io.concordat.change.internal.MachineVersions;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * selects among them. Refusals are {@link ConfigRefused}. Thread-safe.
  */
 public final class MachineCatalog {
-    /** By group, then by version with the oldest first. */
+    /** By group or type, then by version with the oldest first. */
     private final SortedMap<String, Map<String, Supplier<StateMachine>>> machines = new TreeMap<>();
 
     private final Supplier<ServiceCatalog> services;
@@ -86,7 +88,11 @@ public final class MachineCatalog {
     public GroupDefinition inFirstEpoch(GroupEntry group, Settings agreed, @Nullable String executed, boolean kept) {
         List<String> versions = new ArrayList<>();
         if (group.services().isEmpty()) {
-            List<String> hosted = List.copyOf(versionsOf(group.name()).keySet());
+            // After epoch 0 the group may be removed, or have a type. Its code is checked where it is needed.
+            boolean needless = kept && ofGroup(group.name()) == null;
+            List<String> hosted = needless
+                    ? List.of("")
+                    : List.copyOf(versionsOf(group.name()).keySet());
             versions.add(hosted.stream()
                     .filter(version -> version.replace('\n', ' ').equals(executed))
                     .findFirst()
@@ -128,7 +134,53 @@ public final class MachineCatalog {
                 .orElse(null);
     }
 
-    /** The machines of {@code group}. Refuses a version that this node lacks, and names it. */
+    /** Refuses a configuration whose code this node lacks. A registered type may get a group at any time. */
+    public void require(Configuration configuration) {
+        requireTypes(configuration);
+        configuration.groups().forEach(group -> select(group, configuration));
+    }
+
+    public void requireTypes(Configuration configuration) {
+        configuration.types().forEach(this::ofType);
+    }
+
+    /** The machines of a group of {@code configuration}. Refuses a version that this node lacks, and names it. */
+    public Supplier<StateMachine> select(GroupDefinition group, Configuration configuration) {
+        String type = configuration.typeOf(group).orElse(null);
+        return type == null
+                ? select(group, configuration.settings())
+                : ofType(type, group.versions().get(0)).of(group.name());
+    }
+
+    private MachineOfType ofType(String type, String version) {
+        Map<String, Supplier<StateMachine>> versions = machines.getOrDefault(type, Map.of());
+        if (versions.values().stream().noneMatch(MachineOfType::isType)) {
+            throw new ConfigRefused(
+                    ErrorCode.WRONG_CONFIGURATION,
+                    "the cluster has the type '" + type + "', which this member does not host; every member must"
+                            + (versions.isEmpty() ? "" : ". It hosts that name as the state machine of a single group"),
+                    "a program that calls Concordat.node(directory).hostType(\"" + type + "\", …)");
+        }
+        if (versions.get(version) instanceof MachineOfType found) {
+            return found;
+        }
+        throw lacks("the type '" + type + "'", version, List.copyOf(versions.keySet()));
+    }
+
+    /** The newest machines for a removed group, of which {@code last} has the type; null if the node has none. */
+    public @Nullable Supplier<StateMachine> ofRemoved(GroupDefinition group, Configuration last) {
+        String type = last.typeOf(group).orElse(null);
+        Supplier<StateMachine> newest =
+                machines.getOrDefault(type == null ? group.name() : type, Map.of()).values().stream()
+                        .reduce((older, newer) -> newer)
+                        .orElse(null);
+        if (newest instanceof MachineOfType ofType) {
+            return type == null ? null : ofType.of(group.name());
+        }
+        return type == null && group.services().isEmpty() ? newest : null;
+    }
+
+    /** As {@link #select(GroupDefinition, Configuration)}, for a group without a type. */
     public Supplier<StateMachine> select(GroupDefinition group, Settings agreed) {
         if (group.services().isEmpty()) {
             Map<String, Supplier<StateMachine>> versions = versionsOf(group.name());
@@ -141,7 +193,7 @@ public final class MachineCatalog {
             }
             return found;
         }
-        if (machines.containsKey(group.name())) {
+        if (ofGroup(group.name()) != null) {
             throw new ConfigRefused(
                     ErrorCode.WRONG_CONFIGURATION,
                     "the group '" + group.name() + "' consists of the services " + group.services()
@@ -167,8 +219,20 @@ public final class MachineCatalog {
         return versions.get(versions.size() - 1);
     }
 
-    private Map<String, Supplier<StateMachine>> versionsOf(String group) {
+    /** Null unless the program hosts a machine for the one group with this name. */
+    private @Nullable Map<String, Supplier<StateMachine>> ofGroup(String group) {
         Map<String, Supplier<StateMachine>> versions = machines.get(group);
+        return versions == null || versions.values().stream().anyMatch(MachineOfType::isType) ? null : versions;
+    }
+
+    private Map<String, Supplier<StateMachine>> versionsOf(String group) {
+        Map<String, Supplier<StateMachine>> versions = ofGroup(group);
+        if (versions == null && machines.containsKey(group)) {
+            throw new ConfigRefused(
+                    ErrorCode.WRONG_CONFIGURATION,
+                    "this member hosts '" + group + "' as a type, and not as the state machine of a single group",
+                    "`concordat group create --type " + group + " NAME`");
+        }
         if (versions == null) {
             throw new ConfigRefused(
                     ErrorCode.WRONG_CONFIGURATION,

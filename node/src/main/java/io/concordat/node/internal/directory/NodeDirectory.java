@@ -85,9 +85,7 @@ public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
         newest = newest == null ? FirstConfiguration.of(epochs.first(), machines, null, false) : newest;
         ConfigurationChecks.ofStart(newest);
         HeapBudget.check(newest.settings(), newest.groups().size(), own.heapBytes());
-        for (GroupDefinition group : newest.groups()) {
-            machines.select(group, newest.settings());
-        }
+        machines.require(newest);
         NodeKeys keys = NodeKeys.read(home);
         keys.of(self(known), known.epoch());
         Roster roster = newest.roster();

@@ -5,6 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.internal.FrameLimits;
+import io.concordat.change.internal.MachineOfType;
 import io.concordat.client.ClientException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -77,7 +79,7 @@ public final class Forming implements AutoCloseable {
                 .map(key -> plan.own().getOrDefault(key, ""))
                 .filter(list -> list.contains("="))
                 .forEach(Peer::requireMeant);
-        ClusterFile draft = plan.draft(hosted.keySet());
+        ClusterFile draft = plan.draft(new TreeSet<>(MachineOfType.groupsAmong(hosted)));
         MachineCatalog machines = new MachineCatalog(hosted, true);
         draft.groups()
                 .forEach(group ->

@@ -76,7 +76,7 @@ final class Joining {
         ConfigurationChecks.ofStart(present);
         HeapBudget.check(
                 present.settings(), present.groups().size(), ConfigKeys.bytes(Settings.of(plan.own()), "jvm.heap"));
-        present.groups().forEach(group -> machines.select(group, present.settings()));
+        machines.require(present);
     }
 
     /** The number of the member that this node replaces, or 0. */

@@ -28,6 +28,15 @@ public final class GroupDiagnosis {
 
     private final WriteComparison writes = new WriteComparison(Printable::of);
     private final Deque<FailedCall> failures = new ArrayDeque<>();
+    private final String name;
+
+    public GroupDiagnosis(String name) {
+        this.name = name;
+    }
+
+    public String name() {
+        return name;
+    }
 
     /** {@code beginsEmpty}: false for a member whose first state may come from the others. */
     Supplier<StateMachine> watch(int member, boolean beginsEmpty, Supplier<StateMachine> machines) {

@@ -12,21 +12,21 @@ import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
-import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ConfigKeys;
 import io.concordat.remote.Protocols;
 import io.concordat.runtime.HostRuntime;
+import io.concordat.transport.Transport.ClientDialer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** A client for each group of a cluster in this process. They reach the members without sockets. Thread-safe. */
 public final class LocalClients implements AutoCloseable {
-    private final SortedMap<String, ClientGroup> groups = new TreeMap<>();
+    private final SortedMap<String, ClientGroup> groups = new ConcurrentSkipListMap<>();
     private final LocalSetup setup;
     private final KnownEpochs known;
     private final HostRuntime runtime;
@@ -40,6 +40,7 @@ public final class LocalClients implements AutoCloseable {
         this.known = new KnownEpochs(history, new Ed25519Verifier(), each -> ConfigKeys.limits(each.settings()));
         this.runtime = runtime;
         this.callbacks = callbacks;
+        known.listen(longer -> forgetRemoved());
     }
 
     public EpochHistory history() {
@@ -56,19 +57,47 @@ public final class LocalClients implements AutoCloseable {
         }
     }
 
-    /** Makes the clients of the groups that have none yet. */
+    /** Makes the clients of the first groups. Those of later groups take threads only when they are used. */
     public synchronized void connect() {
-        Configuration newest = known.history().configuration();
-        ClusterFile present = newest == null ? setup.first() : setup.first().at(newest);
-        for (GroupEntry group : closed ? List.<GroupEntry>of() : present.groups()) {
-            groups.computeIfAbsent(
-                    group.name(),
-                    name -> new ClientGroup(
-                            name,
-                            newClient(group.id(), setup.cluster().clientSeed()),
-                            ConfigKeys.duration(setup.settings(), "client.session"),
-                            ConfigKeys.duration(setup.settings(), "client.timeout")));
-        }
+        present().stream().limit(setup.first().groups().size()).forEach(this::clientOf);
+    }
+
+    private List<GroupEntry> present() {
+        Configuration newest = known.newestConfiguration();
+        return (newest == null ? setup.first() : setup.first().at(newest)).groups();
+    }
+
+    private ClientGroup clientOf(GroupEntry group) {
+        return groups.computeIfAbsent(
+                group.name(),
+                name -> new ClientGroup(
+                        name,
+                        newClient(group.id(), setup.cluster().clientSeed()),
+                        ConfigKeys.duration(setup.settings(), "client.session"),
+                        ConfigKeys.duration(setup.settings(), "client.timeout")));
+    }
+
+    /** The client of a removed group closes itself. */
+    private void forgetRemoved() {
+        groups.values().removeIf(group -> known.hasRemoved(group.client().group()));
+    }
+
+    /** With a thread of its own, which ends when it is closed. */
+    private ClientDialer dialer(Bytes key) {
+        HostRuntime.Loop wire = runtime.newLoop("client-wire");
+        ClientDialer network = setup.network().dialer(key, true, wire);
+        return new ClientDialer() {
+            @Override
+            public void dial(int node, Listener listener) {
+                network.dial(node, listener);
+            }
+
+            @Override
+            public void close() {
+                network.close();
+                runtime.release(wire);
+            }
+        };
     }
 
     private ClusterClient newClient(int group, Bytes seed) {
@@ -79,7 +108,7 @@ public final class LocalClients implements AutoCloseable {
                 setup.cluster().members(),
                 signer.publicKey(),
                 signer,
-                setup.network().dialer(signer.publicKey(), true, runtime.newLoop("client-wire")),
+                dialer(signer.publicKey()),
                 runtime,
                 callbacks,
                 setup.first().limits(),
@@ -88,20 +117,24 @@ public final class LocalClients implements AutoCloseable {
         return setup.changes() ? new ClusterClient(first, known) : new ClusterClient(first);
     }
 
-    public synchronized List<String> groupNames() {
-        connect();
-        return List.copyOf(groups.keySet());
+    public boolean hasRemoved(int group) {
+        return known.hasRemoved(group);
+    }
+
+    public List<String> groupNames() {
+        return present().stream().map(GroupEntry::name).sorted().toList();
     }
 
     public synchronized ClientGroup group(String name) {
-        if (!groups.containsKey(name)) {
-            connect();
+        ClientGroup made = groups.get(name);
+        if (made != null && !known.hasRemoved(made.client().group())) {
+            return made;
         }
-        ClientGroup group = groups.get(name);
-        if (group == null) {
-            throw new IllegalArgumentException("no group '" + name + "'; there are " + groups.keySet());
-        }
-        return group;
+        forgetRemoved();
+        return clientOf(present().stream()
+                .filter(group -> !closed && group.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no group '" + name + "'; there are " + groupNames())));
     }
 
     public synchronized ClusterChanges changes() {

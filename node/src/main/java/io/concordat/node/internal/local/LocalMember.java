@@ -129,6 +129,13 @@ final class LocalMember extends HostedNode {
         }
     }
 
+    /** The clients of removed groups close. */
+    @Override
+    protected void followEpoch() {
+        clients.follow(epochs.known());
+        super.followEpoch();
+    }
+
     @Override
     public Group group(String name) {
         clients.follow(epochs.known());

@@ -5,6 +5,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.MachineOfType;
 import io.concordat.change.internal.Revisions;
 import io.concordat.client.ClientException;
 import io.concordat.config.Settings;
@@ -59,7 +60,7 @@ public final class SingleMember {
             Settings settings,
             Consumer<String> failed) {
         this.home = home;
-        this.groups = List.copyOf(machines.keySet());
+        this.groups = MachineOfType.groupsAmong(machines);
         this.machines = new MachineCatalog(machines, false);
         this.settings = settings;
         this.failed = failed;

@@ -26,12 +26,12 @@ public final class TestMember implements LocalSite {
 
     private final int id;
     private final NodeKeys keys;
-    private final Function<String, GroupDiagnosis> diagnoses;
+    private final Function<GroupDefinition, GroupDiagnosis> diagnoses;
     private final boolean founder;
     private volatile EpochHistory known;
     private @Nullable InMemoryDisk disk;
 
-    public TestMember(int id, Ed25519Key key, EpochHistory known, Function<String, GroupDiagnosis> diagnoses) {
+    public TestMember(int id, Ed25519Key key, EpochHistory known, Function<GroupDefinition, GroupDiagnosis> diagnoses) {
         this.id = id;
         this.keys = NodeKeys.inMemory(key);
         this.known = known;
@@ -67,7 +67,7 @@ public final class TestMember implements LocalSite {
 
     @Override
     public Supplier<StateMachine> watched(GroupDefinition group, Supplier<StateMachine> machines) {
-        return diagnoses.apply(group.name()).watch(id, founder && group.since() == 0, machines);
+        return diagnoses.apply(group).watch(id, founder && group.since() == 0, machines);
     }
 
     @Override

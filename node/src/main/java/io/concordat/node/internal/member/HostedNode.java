@@ -46,10 +46,10 @@ public abstract class HostedNode implements Node, MemberIdentity {
     private final ConfigurationListeners listeners = new ConfigurationListeners(this::configuration);
     private final @Nullable Configuration fixed;
     private final NodeKeys keys;
-    /** Groups are never removed or renamed. */
+    /** A name may be that of a removed group. */
     private final SortedMap<String, Integer> numbers = new ConcurrentSkipListMap<>();
 
-    private final SortedMap<String, Group> views = new ConcurrentSkipListMap<>();
+    private final SortedMap<Integer, Group> views = new ConcurrentSkipListMap<>();
 
     /**
      * Starts the replicas. After an exception, disk, transport and runtime still belong to the caller.
@@ -68,6 +68,8 @@ public abstract class HostedNode implements Node, MemberIdentity {
     /** Call it after an epoch was learned or entered. */
     protected void followEpoch() {
         jobs.followGroups();
+        numbers.values().removeIf(this::isRemoved);
+        views.keySet().removeIf(this::isRemoved);
         listeners.changed();
     }
 
@@ -89,10 +91,12 @@ public abstract class HostedNode implements Node, MemberIdentity {
 
     /** Throws {@link IllegalArgumentException} with the names of all groups if there is no such group. */
     public final int number(String group) {
-        if (!numbers.containsKey(group)) {
-            host.groups().forEach((id, name) -> numbers.put(name, id));
-        }
         Integer number = numbers.get(group);
+        if (number == null || isRemoved(number)) {
+            numbers.values().removeIf(this::isRemoved);
+            host.groups().forEach((id, name) -> numbers.put(name, id));
+            number = numbers.get(group);
+        }
         if (number == null) {
             throw new IllegalArgumentException("no group '" + group + "'; there are " + numbers.keySet());
         }
@@ -102,11 +106,11 @@ public abstract class HostedNode implements Node, MemberIdentity {
     /** Lets the node's {@code client} of a group read this member. */
     protected final Group withOwnMember(ClientGroup client) {
         return views.computeIfAbsent(
-                client.name(),
-                name -> client.withMember(new ClientGroup.OwnMember() {
+                client.client().group(),
+                number -> client.withMember(new ClientGroup.OwnMember() {
                     @Override
                     public CompletableFuture<Outcome> queryStale(Bytes query, long position, long timeoutNanos) {
-                        return host.queryStale(number(name), query, position, timeoutNanos, ChangeFeed.LISTENERS);
+                        return host.queryStale(number, query, position, timeoutNanos, ChangeFeed.LISTENERS);
                     }
 
                     @Override
@@ -114,6 +118,11 @@ public abstract class HostedNode implements Node, MemberIdentity {
                         return id();
                     }
                 }));
+    }
+
+    private boolean isRemoved(int group) {
+        Configuration newest = host.history().configuration();
+        return newest != null && newest.hasRemoved(group);
     }
 
     @Override

@@ -103,7 +103,7 @@ public final class NetworkEpochs extends NodeEpochs {
 
     @Override
     public Supplier<StateMachine> watched(GroupDefinition group, Supplier<StateMachine> machines) {
-        return group.services().isEmpty() ? machines : () -> fronts.attach(group.name(), (Services) machines.get());
+        return group.services().isEmpty() ? machines : () -> fronts.attach(group, (Services) machines.get());
     }
 
     /** Commands of services mean nothing to a program, so no program follows them. */

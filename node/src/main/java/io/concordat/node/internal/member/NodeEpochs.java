@@ -53,7 +53,7 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     private final Configuration first;
     private final ProcessFacts facts;
     private final ChangeFeed firstFeed;
-    private final Map<Integer, ChangeFeed> feeds = new ConcurrentHashMap<>();
+    private final Map<Integer, Feed> feeds = new ConcurrentHashMap<>();
     /** Held while files are written, so that none changes after the directory was sealed. */
     private final Object writing = new Object();
 
@@ -137,13 +137,14 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     private HostSetup newSetup(Configuration configuration) throws StartRefused {
         try {
             ConfigurationChecks.ofStart(configuration);
+            parts.machines().requireTypes(configuration);
             List<HostedGroup> groups = new ArrayList<>();
             for (GroupDefinition group : configuration.groups()) {
                 groups.add(new HostedGroup(
                         group.id(),
                         group.name(),
-                        watched(group, parts.machines().select(group, configuration.settings())),
-                        keepsChanges(group) ? feeds.computeIfAbsent(group.id(), id -> firstFeed.sibling()) : null));
+                        watched(group, parts.machines().select(group, configuration)),
+                        keepsChanges(group) && !newest().hasRemoved(group.id()) ? feedOf(group) : null));
             }
             Settings settings = LocalOverrides.beside(EpochSettings.of(configuration), parts.own());
             Limits limits = ConfigKeys.limits(configuration.settings());
@@ -172,6 +173,18 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
         } catch (ConfigRefused e) {
             throw HostedNode.refused(e);
         }
+    }
+
+    private record Feed(String group, ChangeFeed changes) {}
+
+    private ChangeFeed feedOf(GroupDefinition group) {
+        return feeds.computeIfAbsent(group.id(), id -> new Feed(group.name(), firstFeed.sibling()))
+                .changes();
+    }
+
+    @Override
+    public final @Nullable Supplier<StateMachine> machinesOfRemoved(GroupDefinition group, Configuration last) {
+        return parts.machines().ofRemoved(group, last);
     }
 
     /** The key of an earlier epoch may be deleted. Nothing needs a signature of that epoch then. */
@@ -249,6 +262,11 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     @Override
     public void learned(EpochHistory history) {
         known = history;
+        feeds.forEach((id, feed) -> {
+            if (newest().hasRemoved(id) && feeds.remove(id, feed)) {
+                feed.changes().removed(feed.group());
+            }
+        });
         write(this::storeKnown);
         changed();
     }

@@ -44,7 +44,8 @@ public final class ServiceFronts implements AutoCloseable {
     private List<Mount> mounted = List.of();
     private boolean closed;
 
-    private record Mount(String group, String service) {}
+    /** A later group with the same name gets a front of its own. */
+    private record Mount(int id, String group, String service) {}
 
     ServiceFronts(Path home, Settings own, PortBudget budget) {
         this.home = home;
@@ -53,8 +54,9 @@ public final class ServiceFronts implements AutoCloseable {
     }
 
     /** Shows the new machines of a group to their fronts. Returns {@code services}. */
-    Services attach(String group, Services services) {
-        services.forEach((name, machine) -> front(new Mount(group, name)).ifPresent(front -> front.attach(machine)));
+    Services attach(GroupDefinition group, Services services) {
+        services.forEach((name, machine) ->
+                front(new Mount(group.id(), group.name(), name)).ifPresent(front -> front.attach(machine)));
         return services;
     }
 
@@ -68,13 +70,15 @@ public final class ServiceFronts implements AutoCloseable {
         contexts = around;
         List<GroupEntry> groups = closed ? List.of() : cluster.get().groups();
         mounted = groups.stream()
-                .flatMap(group -> group.services().stream().map(service -> new Mount(group.name(), service)))
+                .flatMap(
+                        group -> group.services().stream().map(service -> new Mount(group.id(), group.name(), service)))
                 .toList();
         for (Mount mount : List.copyOf(running.keySet())) {
             if (!mounted.contains(mount)) {
                 NodeShutdown.closeEach(running.remove(mount));
             }
         }
+        known.keySet().removeIf(mount -> node.configuration().hasRemoved(mount.id()));
         for (Mount mount : mounted) {
             Optional<ServiceFront> front = front(mount);
             if (front.isPresent() && !running.containsKey(mount)) {
@@ -90,7 +94,7 @@ public final class ServiceFronts implements AutoCloseable {
         }
         for (GroupDefinition group : next.groups()) {
             for (String service : group.services()) {
-                Mount mount = new Mount(group.name(), service);
+                Mount mount = new Mount(group.id(), group.name(), service);
                 Optional<ServiceFront> added = mounted.contains(mount) ? Optional.empty() : front(mount);
                 try {
                     if (added.isPresent()) {

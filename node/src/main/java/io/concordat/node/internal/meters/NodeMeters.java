@@ -100,8 +100,11 @@ final class NodeMeters {
     private final List<Meter> fixed = new ArrayList<>();
     /** Read in {@link #refresh}, so that no scrape waits for a disk. */
     private final Map<NodeGauge, Number> sampled = new ConcurrentHashMap<>();
-    /** By group and name. */
-    private final Map<Integer, Map<String, Meter>> figures = new TreeMap<>();
+
+    private final Map<Integer, OfGroup> groups = new TreeMap<>();
+
+    /** {@code figures}: the metrics of the state machine, by their names. */
+    private record OfGroup(List<Meter> fixed, Map<String, Meter> figures) {}
 
     NodeMeters(HostSetup setup, ReplicaHost host, MeterRegistry registry, List<NodeGauge> gauges) {
         this.host = host;
@@ -123,7 +126,7 @@ final class NodeMeters {
                     s -> s.getWireOrDefault(reason, 0));
             fixed.add(register(refused, any, ofNode.and("reason", reason)));
         }
-        host.onSync(histogram("sync.duration", "one synced write", ofNode));
+        host.onSync(histogram("sync.duration", "one synced write", ofNode, fixed));
         refresh();
     }
 
@@ -135,7 +138,7 @@ final class NodeMeters {
         return new Metric(name, true, help, value);
     }
 
-    private void registerGroup(int id, String group) {
+    private void registerGroup(int id, String group, List<Meter> fixed) {
         Tags tags = ofNode.and("group", group);
         METRICS.forEach(metric -> fixed.add(register(metric, id, tags)));
         for (String code : CONDITIONS) {
@@ -158,8 +161,8 @@ final class NodeMeters {
         }
         host.onLatency(
                 id,
-                histogram("request.duration", "from admission to execution at the node that answered", tags),
-                histogram("apply.duration", "executing one batch", tags));
+                histogram("request.duration", "from admission to execution at the node that answered", tags, fixed),
+                histogram("apply.duration", "executing one batch", tags, fixed));
     }
 
     private Meter register(Metric metric, int group, Tags tags) {
@@ -176,7 +179,7 @@ final class NodeMeters {
                         .register(registry);
     }
 
-    private LongConsumer histogram(String name, String help, Tags tags) {
+    private LongConsumer histogram(String name, String help, Tags tags, List<Meter> fixed) {
         Timer timer = Timer.builder("concordat." + name)
                 .description(help)
                 .tags(tags)
@@ -186,17 +189,25 @@ final class NodeMeters {
         return nanos -> timer.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Adds new groups and the new figures of the state machines, and removes those that they no longer report. */
+    /** Adds new groups and the new figures of the state machines, and removes those that are gone. */
     void refresh() {
         sampled.replaceAll((gauge, before) -> gauge.value().get());
-        host.groups().forEach((id, group) -> {
-            Map<String, Meter> known = figures.get(id);
-            if (known == null) {
-                known = new TreeMap<>();
-                figures.put(id, known);
-                registerGroup(id, group);
+        Map<Integer, String> hosted = host.groups();
+        // First, because a new group may have the name, and so the tags, of a removed one.
+        groups.forEach((id, meters) -> {
+            if (!hosted.containsKey(id)) {
+                remove(meters);
             }
-            refreshFigures(id, group, known);
+        });
+        groups.keySet().retainAll(hosted.keySet());
+        hosted.forEach((id, group) -> {
+            OfGroup known = groups.get(id);
+            if (known == null) {
+                known = new OfGroup(new ArrayList<>(), new TreeMap<>());
+                groups.put(id, known);
+                registerGroup(id, group, known.fixed());
+            }
+            refreshFigures(id, group, known.figures());
         });
     }
 
@@ -222,6 +233,11 @@ final class NodeMeters {
     /** A registry keeps the first meter of a name, so a restarted node could not register its own otherwise. */
     void remove() {
         fixed.forEach(registry::remove);
-        figures.values().forEach(known -> known.values().forEach(registry::remove));
+        groups.values().forEach(this::remove);
+    }
+
+    private void remove(OfGroup meters) {
+        meters.fixed().forEach(registry::remove);
+        meters.figures().values().forEach(registry::remove);
     }
 }

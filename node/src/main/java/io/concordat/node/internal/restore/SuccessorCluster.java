@@ -9,6 +9,7 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.ClientRights;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.GroupRules;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
@@ -85,7 +86,8 @@ public final class SuccessorCluster {
         Configuration origin = Configuration.first(
                         highest, clients(wanted, Bytes.wrap(id), secret), groups, Settings.of(agreed), Revisions.NEWEST)
                 .withRoster(roster);
-        this.next = RestoreFloor.keptIn(ClientRights.carried(wanted, origin.next()), floor);
+        this.next = RestoreFloor.keptIn(
+                ClientRights.carried(wanted, GroupRules.typesCarried(wanted, origin.next())), floor);
         if (next.encode().length() > Configuration.MAX_BYTES) {
             throw ConfigRefused.usage("there is no room for the keys of further clients", "fewer nodes");
         }

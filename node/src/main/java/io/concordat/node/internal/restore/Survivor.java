@@ -30,7 +30,7 @@ public record Survivor(NodeDirectory directory, Disk disk, MachineCatalog catalo
             throw ConfigRefused.usage(
                     directory.home() + " contains no commands; nothing was changed", "another member, or a backup");
         }
-        newest.groups().forEach(group -> catalog.select(group, newest.settings()));
+        catalog.require(newest);
         return replayed;
     }
 
@@ -50,7 +50,7 @@ public record Survivor(NodeDirectory directory, Disk disk, MachineCatalog catalo
     }
 
     @Override
-    public Supplier<StateMachine> machines(GroupDefinition group, Settings agreed) {
-        return catalog.select(group, agreed);
+    public Supplier<StateMachine> machines(GroupDefinition group, Configuration configuration) {
+        return catalog.select(group, configuration);
     }
 }

@@ -136,7 +136,7 @@ final class Member {
                             .map(group -> new HostedGroup(
                                     group.id(),
                                     group.name(),
-                                    code.machines(group, configuration.settings()),
+                                    code.machines(group, configuration),
                                     group.id() == 0 ? firstFeed : null))
                             .toList(),
                     open,

@@ -39,7 +39,8 @@ record ServiceCode(Configuration first, int self, Verifier verifier) implements 
     }
 
     @Override
-    public Supplier<StateMachine> machines(GroupDefinition group, Settings agreed) {
+    public Supplier<StateMachine> machines(GroupDefinition group, Configuration configuration) {
+        Settings agreed = configuration.settings();
         return () -> CATALOG.mount(group.services(), group.versions(), limits(agreed), agreed);
     }
 }

@@ -1,0 +1,114 @@
+package io.concordat.engine.internal.host;
+
+import io.concordat.api.DurableStore;
+import io.concordat.api.StateMachine;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.disk.Disk;
+import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.epoch.EpochHost;
+import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.engine.internal.execution.MachineFailure;
+import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.log.EpochRecords;
+import io.concordat.engine.internal.log.StoredGroups;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
+import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Logs;
+import java.io.IOException;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * Deletes what a removed group has stored: its durable store, then its log, then its snapshots and its watermark. The
+ * log goes after the store because it names the group's type. No step is recorded: each start erases whatever it finds
+ * of a removed group, so a failure or a crash only delays the rest.
+ */
+final class GroupEraser {
+    private static final Logger LOG = Logs.of(GroupEraser.class);
+
+    private final HostSetup host;
+    private final EpochHost epochs;
+
+    GroupEraser(HostSetup host, EpochHost epochs) {
+        this.host = host;
+        this.epochs = epochs;
+    }
+
+    /** Before any log is opened. Blocks. */
+    void eraseLeftovers(Configuration newest) throws IOException {
+        Disk disk = host.disk();
+        SortedSet<Integer> found = new TreeSet<>(disk.groups());
+        found.addAll(StoredGroups.in(disk.store()));
+        for (int group : found.stream().filter(newest::hasRemoved).toList()) {
+            Configuration last = EpochRecords.newestWith(disk, group, group);
+            last = last == null ? EpochRecords.newestWith(disk, 0, group) : last;
+            if (emptiesStore(group, last == null ? epochs.first() : last)) {
+                StoredGroups.erase(disk, group);
+                removeFiles(group);
+            }
+        }
+    }
+
+    /**
+     * While the node runs. Completes also after a failure.
+     *
+     * @param stopped its state machine is no longer called
+     * @param last has the group
+     * @param waiting may wait for the disk and for the program's code
+     */
+    CompletableFuture<Void> erase(GroupParts stopped, Configuration last, Loop waiting) {
+        CompletableFuture<Void> erased = new CompletableFuture<>();
+        Runnable files = () -> {
+            removeFiles(stopped.id);
+            erased.complete(null);
+        };
+        waiting.execute(() -> {
+            if (emptiesStore(stopped.id, last)) {
+                stopped.loop.execute(() -> stopped.node.writer().erase(stopped.log, () -> waiting.execute(files)));
+            } else {
+                erased.complete(null);
+            }
+        });
+        return erased;
+    }
+
+    private boolean emptiesStore(int id, Configuration last) {
+        GroupDefinition group = last.group(id).orElse(null);
+        Supplier<StateMachine> machines = group == null ? null : epochs.machinesOfRemoved(group, last);
+        if (group == null || machines == null) {
+            return true;
+        }
+        try {
+            DurableStore store = new MachineSource(machines, new MachineCalls(group.name()), false).store();
+            if (store != null) {
+                new StoreCheckpoints(host.cluster(), id, host.self()).discard(store);
+            }
+            return true;
+        } catch (IOException | MachineFailure e) {
+            LOG.warn(
+                    "The durable store of the removed group {} cannot be emptied: {}. The group keeps its files on"
+                            + " this node, and the next start tries again.",
+                    group.name(),
+                    e.getMessage());
+            return false;
+        }
+    }
+
+    private void removeFiles(int group) {
+        try {
+            host.disk().remove(group);
+        } catch (IOException e) {
+            LOG.warn(
+                    "The files of the removed group with the number {} cannot be deleted: {}. The next start tries"
+                            + " again.",
+                    group,
+                    e.getMessage());
+        }
+        host.disk().store().reclaim(() -> {});
+    }
+}

@@ -1,0 +1,84 @@
+package io.concordat.engine.internal.host;
+
+import io.concordat.change.Configuration;
+import io.concordat.engine.internal.context.NodeParts;
+import io.concordat.engine.internal.group.GroupHost;
+import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Logs;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The groups of a node from their removal until they are erased. A group stops as soon as the node has the certificate
+ * of its removal. It is erased only when group 0 has entered an epoch without it: until then a restart would run it
+ * again, and it must not have forgotten its votes. Thread-safe.
+ */
+final class RemovedGroups {
+    private static final Logger LOG = Logs.of(RemovedGroups.class);
+
+    private final NodeParts node;
+    private final GroupEraser eraser;
+
+    // All under this.
+    private final List<Leaving> leaving = new ArrayList<>();
+    private @Nullable Loop loop;
+    private boolean closed;
+
+    /** {@code due} is completed when group 0 has entered an epoch without it. */
+    private record Leaving(int id, String name, CompletableFuture<Void> due, CompletableFuture<Void> erased) {}
+
+    RemovedGroups(NodeParts node) {
+        this.node = node;
+        this.eraser = new GroupEraser(node.setup(), node.epochs());
+    }
+
+    /** {@code group} is part of {@code last}, and not of {@code epoch}. */
+    synchronized void stop(GroupHost group, Configuration last, long epoch) {
+        LOG.info("group {}: it was removed from the cluster, and this node deletes its data", group.name());
+        CompletableFuture<Void> due = new CompletableFuture<>();
+        CompletableFuture<Void> erased =
+                CompletableFuture.allOf(group.remove(epoch), due).thenCompose(both -> erase(group, last));
+        Leaving one = new Leaving(group.parts.id, group.name(), due, erased);
+        leaving.add(one);
+        CompletableFuture<Void> unused = erased.thenRun(() -> forget(one));
+    }
+
+    /** The program may close its stores after the node, so nothing begins then. */
+    private synchronized CompletableFuture<Void> erase(GroupHost group, Configuration last) {
+        if (closed) {
+            return new CompletableFuture<>();
+        }
+        if (loop == null) {
+            loop = node.setup().runtime().newPooledLoop("erase");
+        }
+        return eraser.erase(group.parts, last, loop);
+    }
+
+    private synchronized void forget(Leaving one) {
+        leaving.remove(one);
+    }
+
+    /** Group 0 runs in {@code configuration}, and a restart would find it there. */
+    synchronized void entered(Configuration configuration) {
+        for (Leaving one : List.copyOf(leaving)) {
+            if (configuration.hasRemoved(one.id)) {
+                one.due.complete(null);
+            }
+        }
+    }
+
+    /** Complete unless a removed group with this name may still use the store that a new one would get. */
+    synchronized CompletableFuture<Void> erased(String name) {
+        return CompletableFuture.allOf(leaving.stream()
+                .filter(one -> one.name.equals(name))
+                .map(Leaving::erased)
+                .toArray(CompletableFuture[]::new));
+    }
+
+    synchronized void close() {
+        closed = true;
+    }
+}

@@ -1,0 +1,164 @@
+package io.concordat.node;
+
+import static io.concordat.node.Eventually.eventually;
+import static io.concordat.node.GroupTypesTest.count;
+import static io.concordat.node.GroupTypesTest.indexesTo;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.Concordat;
+import io.concordat.api.Group;
+import io.concordat.api.Node;
+import io.concordat.api.StateMachine;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.disk.Disk;
+import io.concordat.engine.internal.log.StoredGroups;
+import io.concordat.error.StartRefused;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.NodeFile;
+import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.ConcordatClient;
+import io.concordat.storage.StoppedDirectory;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What groups of a type leave on real disks, and what a backup keeps of them. */
+@Tag("slow")
+class RemovedGroupDataTest {
+    /** By the name of the member's directory and of the group. */
+    private final Map<String, StoredTally.Store> stores = new ConcurrentHashMap<>();
+
+    @TempDir
+    Path home;
+
+    private Function<String, StateMachine> tenantsOf(String member) {
+        return name -> new StoredTally(() ->
+                stores.computeIfAbsent(member + "/" + name, key -> new StoredTally.Store(() -> stores.remove(key))));
+    }
+
+    private void start(PortCluster cluster, int node) throws StartRefused {
+        cluster.program = builder ->
+                builder.hostType("tenant", tenantsOf("n" + node)).set("log.store", node == 2 ? "segments" : "rocksdb");
+        cluster.start(node);
+    }
+
+    private static ConcordatClient connect(Path directory) {
+        return ConcordatClient.connect(
+                directory.resolve(ClientFile.NAME), directory.resolve(ClusterFile.NAME), Duration.ofSeconds(60));
+    }
+
+    private static boolean hasFilesOf(Path node, Set<String> groups) {
+        File data = node.resolve(NodeFile.DATA).toFile();
+        return Set.of(new File(data, "slots").list()).equals(groups)
+                && Set.of(new File(data, "snapshots").list()).equals(groups);
+    }
+
+    @Test
+    void everyMemberGivesTheDiskBackAlsoAfterAnAbsenceOrAFailedAttempt() throws Exception {
+        try (PortCluster cluster = new PortCluster(home.resolve("c"), "raft", 3, Map.of());
+                ConcordatClient client = connect(cluster.directory)) {
+            for (int node = 1; node <= 3; node++) {
+                start(cluster, node);
+            }
+            cluster.admin.createGroups("tenant", List.of("stays", "again", "goes"));
+            Group old = client.group("again");
+            for (String name : List.of("stays", "again", "goes")) {
+                count(client.group(name));
+            }
+            cluster.admin.saveSnapshots();
+            cluster.stop(3);
+            stores.get("n1/goes").failsToDelete = true;
+
+            cluster.admin.removeGroups(List.of("again", "goes"));
+            cluster.admin.createGroups("tenant", List.of("again"));
+            assertThatThrownBy(() -> count(old)).hasMessageContaining("'again' was removed");
+            assertThat(count(client.group("again"))).isEqualTo(1);
+            assertThat(count(client.group("stays"))).isEqualTo(2);
+            assertThatThrownBy(() -> client.group("goes")).hasMessageContaining("no group 'goes'");
+            assertThat(stores).containsKeys("n1/goes", "n3/goes");
+
+            start(cluster, 3);
+            cluster.stop(1);
+            stores.get("n1/goes").failsToDelete = false;
+            start(cluster, 1);
+            assertThat(count(client.group("again"))).isEqualTo(2);
+            for (int node = 1; node <= 3; node++) {
+                Path directory = cluster.home(node);
+                eventually("only the present groups have files", () -> hasFilesOf(directory, Set.of("0", "1", "4")));
+                String key = "n" + node + "/again";
+                eventually(
+                        "the new group has the store",
+                        () -> stores.containsKey(key) && stores.get(key).value.equals(Bytes.utf8("2")));
+            }
+            assertThat(stores.keySet()).noneMatch(key -> key.endsWith("/goes"));
+
+            Bytes id = cluster.admin.first().id();
+            for (int node = 1; node <= 3; node++) {
+                cluster.stop(node);
+                try (StoppedDirectory data =
+                                new StoppedDirectory(cluster.home(node).resolve(NodeFile.DATA));
+                        Disk disk = data.read(id, node)) {
+                    assertThat(StoredGroups.in(disk.store())).containsExactly(0, 1, 4);
+                }
+            }
+            assertThat(cluster.failures).isEmpty();
+            assertThatThrownBy(() -> Concordat.node(cluster.home(1)).start())
+                    .hasMessageContaining("the cluster has the type 'tenant'");
+        }
+    }
+
+    @Test
+    void restoreAndRecoveryKeepTheTypeAndAGroupThatTheBackupLacksBeginsWithAGap() throws Exception {
+        Path backup = home.resolve("c.backup");
+        BlockingQueue<Long> heard = new LinkedBlockingQueue<>();
+        try (PortCluster cluster = new PortCluster(home.resolve("c"), "raft", 1, Map.of());
+                ConcordatClient client = connect(cluster.directory)) {
+            start(cluster, 1);
+            cluster.admin.createGroups("tenant", List.of("gone"));
+            cluster.admin.removeGroups(List.of("gone"));
+            cluster.admin.createGroups("tenant", List.of("saved"));
+            count(client.group("saved"));
+            cluster.admin.backup(backup);
+            cluster.admin.createGroups("tenant", List.of("lacking"));
+            cluster.awaitEpoch(4);
+            cluster.running.get(1).listen("lacking", 0, indexesTo(heard));
+            count(client.group("lacking"));
+            eventually("the change is heard", () -> !heard.isEmpty());
+        }
+        long oldIndex = heard.remove();
+        Path again = home.resolve("again");
+        Path member = again.resolve("node-1");
+        ClusterRestore.from(backup).into(again);
+        try (Node node = Concordat.node(member)
+                        .hostType("tenant", tenantsOf("restored"))
+                        .start();
+                ConcordatAdmin admin = ConcordatAdmin.connect(again.resolve(ClientFile.ADMIN))) {
+            admin.createGroups("tenant", List.of("lacking"));
+            assertThat(count(node.group("saved"))).isEqualTo(2);
+            assertThat(count(node.group("lacking"))).isEqualTo(1);
+            node.listen("lacking", oldIndex, indexesTo(heard));
+            assertThat(heard.poll(60, SECONDS)).as("a gap").isLessThan(-oldIndex);
+        }
+
+        ClusterRecovery.of(member).hostType("tenant", tenantsOf("restored")).run();
+        try (Node node = Concordat.node(member)
+                .hostType("tenant", tenantsOf("recovered"))
+                .start()) {
+            assertThat(node.configuration().types()).containsOnlyKeys("tenant");
+            assertThat(count(node.group("lacking"))).isEqualTo(2);
+        }
+    }
+}
