@@ -21,6 +21,7 @@ import io.concordat.engine.internal.group.NoReplica;
 import io.concordat.engine.internal.host.HostedGroups;
 import io.concordat.engine.internal.host.NodeAdministration;
 import io.concordat.engine.internal.host.SpaceWatch;
+import io.concordat.engine.internal.host.SyncWatch;
 import io.concordat.engine.internal.idle.SharedHeartbeats;
 import io.concordat.engine.internal.leading.Tenures;
 import io.concordat.engine.internal.log.LogWriter;
@@ -68,6 +69,7 @@ public final class ReplicaHost implements AutoCloseable {
     private final NodeAdministration administration;
     private final FeedService feeds;
     private final SpaceWatch space;
+    private final SyncWatch syncs;
     private final CompletableFuture<Void> stopBegun = new CompletableFuture<>();
     private final AtomicBoolean failed = new AtomicBoolean();
     private final AtomicBoolean leaving = new AtomicBoolean();
@@ -84,6 +86,7 @@ public final class ReplicaHost implements AutoCloseable {
         this.administration = new NodeAdministration(groups);
         this.feeds = new FeedService(groups);
         this.space = new SpaceWatch(setup.disk(), setup.runtime().newLoop("space"), groups::diskSpace);
+        this.syncs = new SyncWatch(setup.runtime().newLoop("sync-watch"), writer::waitNanos);
     }
 
     /**
@@ -120,11 +123,13 @@ public final class ReplicaHost implements AutoCloseable {
         CompletableFuture<Void> unused = failure.thenAccept(host::fail);
         host.groups.start();
         host.space.start();
+        host.syncs.start();
         try {
             setup.transport().start(host.new FromPeers(), host.new FromClients());
         } catch (RuntimeException e) {
             // For example a port in use. The caller keeps disk and transport, so the replicas must stop.
             host.space.stop();
+            host.syncs.stop();
             host.groups.close().forEach(r -> r.stop(ErrorCode.LEADERSHIP_LOST, "never started", () -> {}));
             throw e;
         }
@@ -333,6 +338,7 @@ public final class ReplicaHost implements AutoCloseable {
         List<GroupHost> all = groups.close();
         all.forEach(r -> r.conditions().raise(Condition.FAILED, reason));
         space.stop();
+        syncs.stop();
         all.forEach(r -> r.stop(ErrorCode.STORAGE_FAILED, reason, () -> {}));
         setup.facts().failed(reason);
     }
@@ -360,6 +366,7 @@ public final class ReplicaHost implements AutoCloseable {
 
     private void stopNow(Runnable done) {
         space.stop();
+        syncs.stop();
         AtomicInteger left = new AtomicInteger(groups.all().size());
         Runnable stopped = () -> {
             if (left.decrementAndGet() == 0) {
@@ -413,6 +420,7 @@ public final class ReplicaHost implements AutoCloseable {
         // A state machine may block the loop of its replica. Closing the log under it is as safe as a crash.
         stopping.set(true);
         space.stop();
+        syncs.stop();
         closeLog(() -> {});
         if (!Uninterruptibly.await(DISK_CLOSES, released::await)) {
             LOG.error(

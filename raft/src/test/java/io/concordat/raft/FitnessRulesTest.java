@@ -76,9 +76,10 @@ class FitnessRulesTest {
     void aMemberOnProbationLeadsIfNoOtherCan() {
         start(3, 1);
         loseEntries(flying -> flying.from() == 1);
-        while (cluster.at(1).leads()) {
+        for (int tick = 0; tick < 300 && cluster.at(1).leads(); tick++) {
             step(true);
         }
+        assertThat(cluster.leader()).isEmpty();
         cluster.at(2).crash();
         lost = flying -> false;
         write(3);
@@ -105,8 +106,8 @@ class FitnessRulesTest {
     @Test
     void aLeaderWithASlowDiskHandsOverAndIsNoSuccessorUntilItsDiskIsFastAgain() {
         start(3, 1);
-        disks.set(1, 300);
-        write(6);
+        disks.set(1, 100);
+        write(8);
         TestReplica leader = cluster.leader().orElseThrow();
         assertThat(leader.node).isNotEqualTo(1);
 

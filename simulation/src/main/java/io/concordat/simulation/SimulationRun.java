@@ -87,6 +87,7 @@ final class SimulationRun {
         if (progress != null) {
             progress.beforeFaults();
         }
+        faults.runEpisode();
         cluster.time.after(BEFORE_FAULTS, null, Activity.CONTROL, faults::begin);
         invalidChanges.begin();
     }

@@ -46,6 +46,7 @@ public final class LogWriter {
     private static final long SLOT_LAG_NANOS = 10_000_000;
     private static final long SLOT_SYNC_LAG_NANOS = 500_000_000;
     private static final long DRAIN_BYTES = 8 << 20;
+    private static final long RESTING = Long.MIN_VALUE;
 
     /** Is called for each write in the order of submission: up to some point all are written, then all fail. */
     public interface Listener {
@@ -76,6 +77,7 @@ public final class LogWriter {
     private final Clock clock;
     private final DataFormat format;
     private final SyncTimes times = new SyncTimes();
+    private volatile long drainingSince = RESTING;
 
     private final Object gate = new Object();
     private final Queue<Submission> queue = new ArrayDeque<>(); // under gate
@@ -286,6 +288,12 @@ public final class LogWriter {
         return times.median();
     }
 
+    /** How long the present drain has been taking; 0 if there is none. Any thread. */
+    public long waitNanos() {
+        long since = drainingSince;
+        return since == RESTING ? 0 : clock.monotonicNanos() - since;
+    }
+
     /** {@code listener} gets the nanoseconds of each synced write. */
     public void onSync(LongConsumer listener) {
         times.listen(listener);
@@ -314,6 +322,7 @@ public final class LogWriter {
             rest();
         } else {
             drain = taken;
+            drainingSince = clock.monotonicNanos();
             begin();
         }
     }
@@ -445,6 +454,9 @@ public final class LogWriter {
             (waiting.contains(s.log()) ? rest : reported).add(s);
         }
         drain = rest;
+        if (rest.isEmpty()) {
+            drainingSince = RESTING;
+        }
         for (Submission s : reported) {
             s.listener().written(s.write().ioSeq());
         }
@@ -601,6 +613,7 @@ public final class LogWriter {
         disarmIdle();
         List<Submission> rest = new ArrayList<>(drain);
         drain = List.of();
+        drainingSince = RESTING;
         rest.addAll(taken);
         Completion end;
         synchronized (gate) {

@@ -28,9 +28,12 @@ final class Readiness {
     private boolean resuming;
     private long resumedAt;
     private volatile int leader;
+    private volatile long catchUpIndex;
+    private volatile Protocol.Status status;
 
     /** {@code firstEntry} of the epoch holds the configuration and no command. */
-    Readiness(Conditions conditions, long firstEntry) {
+    Readiness(Conditions conditions, long firstEntry, Protocol.Status status) {
+        this.status = status;
         this.firstEntry = firstEntry;
         this.conditions = conditions;
     }
@@ -48,7 +51,8 @@ final class Readiness {
         }
     }
 
-    void update(Protocol protocol, Protocol.Status status, long applied, long now) {
+    void update(Protocol protocol, long applied, long now) {
+        status = protocol.status();
         if (status.role() == Protocol.Role.RECOVERY) {
             conditions.raise(Condition.RECOVERY, "it is recovering from a state loss: " + status.recovery());
         }
@@ -68,12 +72,13 @@ final class Readiness {
                 goal = NO_GOAL;
             }
         } else {
+            catchUpIndex = protocol.catchUpIndex();
             if (resuming && !status.role().leads()) {
                 behind = true;
                 goal = NO_GOAL;
                 conditions.raise(Condition.BEHIND, "it was paused, and does not know yet how far the group is");
             } else {
-                measureLag(protocol.catchUpIndex(), Math.max(firstEntry, applied), now);
+                measureLag(catchUpIndex, Math.max(firstEntry, applied), now);
             }
             conditions.clear(Condition.NO_QUORUM);
         }
@@ -102,6 +107,16 @@ final class Readiness {
         } else {
             conditions.clear(Condition.BEHIND);
         }
+    }
+
+    /** As of the last tick or change of role. Any thread. */
+    Protocol.Status status() {
+        return status;
+    }
+
+    /** See {@link Protocol#catchUpIndex}: its last value with a leader. Any thread. */
+    long catchUpIndex() {
+        return catchUpIndex;
     }
 
     /** The leader with which the group can commit, 0 for none. Any thread. */

@@ -83,8 +83,6 @@ public final class Replica extends ReplicaLoop {
     private final StateExchange exchange;
 
     private volatile Effect.RoleChanged role;
-    /** As of the last tick or change of role. */
-    private volatile Protocol.Status status;
 
     /** Up to this entry the epoch is known to go on. Its first entry never ends it. */
     private long continuing;
@@ -125,7 +123,8 @@ public final class Replica extends ReplicaLoop {
         this.now = clock.monotonicNanos();
         this.quiescence = new Quiescence(context, idle.heartbeats(), protocol, this::unoccupied, () -> post(() -> {}));
         this.ticker = new Ticker(context, idle, protocol, quiescence, new FromTicker());
-        this.status = protocol.status();
+        Protocol.Status status = protocol.status();
+        this.readiness = new Readiness(context.conditions(), context.boundary().index() + 1, status);
         this.role = new Effect.RoleChanged(status.role(), status.term(), status.leader());
         this.stateLoss = new StateLossMonitor(context, protocol);
         this.backpressure =
@@ -153,7 +152,7 @@ public final class Replica extends ReplicaLoop {
                 this,
                 new StateExchange.Parts(applier.divergence, snapshots, repair, outvoted, admin, batcher),
                 (to, message) -> peers.send(traffic, to, message, 0));
-        this.reporter = new StatusReporter(context, applier, snapshots, backpressure, () -> status);
+        this.reporter = new StatusReporter(context, applier, snapshots, backpressure, readiness);
         this.requests = new ClientRequests(
                 this, context, ticker, new ClientRequests.Handlers(applier, batcher, reads, reporter, proofs, admin));
         this.clients = new Admission(context, keys, backpressure, requests);
@@ -163,7 +162,6 @@ public final class Replica extends ReplicaLoop {
                 new EffectRunner.Parts(
                         progress, snapshots, gate, applier, reads, batcher, admin, ticker, peers, traffic),
                 this::roleChanged);
-        this.readiness = new Readiness(context.conditions(), context.boundary().index() + 1);
         this.leaderWork = new LeaderWork(context, protocol, applier, batcher, readiness);
         refreshStatus();
     }
@@ -371,9 +369,8 @@ public final class Replica extends ReplicaLoop {
     }
 
     private void refreshStatus() {
-        status = protocol.status();
         String stallBefore = conditions().all().get(Condition.STALLED);
-        readiness.update(protocol, status, applier.applied(), now);
+        readiness.update(protocol, applier.applied(), now);
         String stall = conditions().all().get(Condition.STALLED);
         if (stall != null && !stall.equals(stallBefore)) {
             LOG.warn("group {}: {}", context.group().name(), stall);

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Answers status requests. The state is hashed off the loops, on a frozen view. */
@@ -33,7 +32,7 @@ final class StatusReporter {
     private final Applier applier;
     private final ReplicaSnapshots snapshots;
     private final Backpressure backpressure;
-    private final Supplier<Protocol.Status> status;
+    private final Readiness readiness;
     private final Budget waiting = new Budget(MAX_WAITING);
 
     /** The requests that hold a part of {@link #waiting}. Under itself. */
@@ -43,18 +42,18 @@ final class StatusReporter {
 
     private record Wait(ClientConnection from, long index) {}
 
-    /** {@code status} is thread-safe, so that many requests do not load the replica's loop. */
+    /** {@code readiness} is thread-safe, so that many requests do not load the replica's loop. */
     StatusReporter(
             ReplicaContext context,
             Applier applier,
             ReplicaSnapshots snapshots,
             Backpressure backpressure,
-            Supplier<Protocol.Status> status) {
+            Readiness readiness) {
         this.context = context;
         this.applier = applier;
         this.snapshots = snapshots;
         this.backpressure = backpressure;
-        this.status = status;
+        this.readiness = readiness;
     }
 
     /**
@@ -66,7 +65,7 @@ final class StatusReporter {
         if (withoutHash || context.conditions().holds(Condition.MACHINE_BLOCKED)) {
             // There will be no state hash, so the answer need not wait for the state machine.
             answered.run();
-            send(from, request.getId(), status.get(), null);
+            send(from, request.getId(), readiness.status(), null);
             return;
         }
         boolean mayWait = waiting.take(1);
@@ -83,7 +82,7 @@ final class StatusReporter {
                 applier.hasher.hash(frozen, state -> new Hashed(state.index(), state.root()), hashed -> {
                     // Before the answer, which contains the bytes held for clients.
                     answered.run();
-                    send(from, request.getId(), status.get(), hashed);
+                    send(from, request.getId(), readiness.status(), hashed);
                 });
             }
         };
@@ -118,12 +117,12 @@ final class StatusReporter {
 
     /** Everything but the state hash. Any thread. */
     StatusReply metrics() {
-        return metrics(status.get()).build();
+        return metrics(readiness.status()).build();
     }
 
     /** The role, the indexes and the conditions. It reads no counter, so it is cheap enough to poll. Any thread. */
     StatusReply brief() {
-        return brief(status.get()).build();
+        return brief(readiness.status()).build();
     }
 
     private StatusReply.Builder brief(Protocol.Status status) {
@@ -136,6 +135,7 @@ final class StatusReporter {
                 .setLeader(status.leader())
                 .setRecovery(status.recovery())
                 .setCommitIndex(Math.max(status.commitIndex(), applied))
+                .setCatchUpIndex(readiness.catchUpIndex())
                 .setLastIndex(status.lastIndex())
                 .setAppliedIndex(applied)
                 .putAllConditions(context.conditions().all());
@@ -156,6 +156,7 @@ final class StatusReporter {
                 .setSync(context.setup().facts().sync())
                 .setSyncs(writer.syncs())
                 .setSyncMicrosP50(writer.syncMicrosP50())
+                .setSyncWaitMicros(writer.waitNanos() / 1_000)
                 .setSignatures(context.counters().signatures.sum())
                 .setVerifications(context.counters().verifications.sum())
                 .setLongestPauseMillis(applier.pauses.longestMillis())

@@ -17,7 +17,8 @@ class ReadinessAfterPauseTest {
     private static final Set<String> BEHIND = Set.of(Condition.BEHIND);
 
     private final Conditions conditions = new Conditions();
-    private final Readiness readiness = new Readiness(conditions, 1);
+    private final Readiness readiness = new Readiness(
+            conditions, 1, new Protocol.Status(Protocol.Role.BACKUP, 0, 0, 0, 0, Hash.ZERO, 0, "", false));
     private Protocol.Role role = Protocol.Role.BACKUP;
 
     @Test
@@ -59,7 +60,7 @@ class ReadinessAfterPauseTest {
         Protocol protocol = new Reporting(new Protocol.Status(role, 1, 1, 0, reported, Hash.ZERO, reported, "", false));
         long now = TimeUnit.MILLISECONDS.toNanos(nowMillis);
         readiness.ticked(TimeUnit.MILLISECONDS.toNanos(dueMillis), now);
-        readiness.update(protocol, protocol.status(), applied, now);
+        readiness.update(protocol, applied, now);
         return conditions.all().keySet();
     }
 

@@ -37,8 +37,8 @@ final class NodeMeters {
             gauge("applied.index", "last batch executed", StatusReply::getAppliedIndex),
             gauge(
                     "lag.batches",
-                    "committed batches not yet executed",
-                    s -> Math.max(0, s.getCommitIndex() - s.getAppliedIndex())),
+                    "batches that the group has committed and this member has not executed",
+                    s -> Math.max(0, Math.max(s.getCommitIndex(), s.getCatchUpIndex()) - s.getAppliedIndex())),
             gauge(
                     "differed.index",
                     "where the state last differed from that of a quorum; 0 for never",
@@ -69,6 +69,7 @@ final class NodeMeters {
             new Total("apply", "executing one batch", StatusReply::getBatches, StatusReply::getApplyNanos));
 
     private static final List<Metric> OF_THE_NODE = List.of(
+            gauge("sync.wait.seconds", "age of the present synced write", s -> s.getSyncWaitMicros() / 1e6),
             counter("node.syncs", "synced writes", StatusReply::getSyncs),
             counter("node.signatures", "signatures made", StatusReply::getSignatures),
             counter("node.verifications", "signatures checked", StatusReply::getVerifications));

@@ -352,7 +352,7 @@ public final class SimulatedClient {
     }
 
     /** As above, and {@code padding} bytes longer. */
-    void write(int padding, long timeoutNanos, Consumer<Outcome> then) {
+    public void write(int padding, long timeoutNanos, Consumer<Outcome> then) {
         ClientSession open = session;
         if (open == null || !open.usable()) {
             openSession(timeoutNanos);

@@ -42,6 +42,7 @@ public final class FaultInjector {
     private final long pace;
     private final @Nullable ChangeFaults changes;
     private final @Nullable DifferingMembers differing;
+    private final @Nullable GreyFaults grey;
 
     public FaultInjector(SimulatedCluster cluster, List<SimulatedClient> clients) {
         this.context = new FaultContext(cluster);
@@ -64,6 +65,7 @@ public final class FaultInjector {
         pace = PACES[random.below(PACES.length)] * MILLI;
         changes = cluster.changes.any() ? new ChangeFaults(context) : null;
         differing = changes == null ? null : new DifferingMembers(context, changes);
+        grey = cluster.plan.greyFaults.isEmpty() ? null : new GreyFaults(context);
     }
 
     public FaultCounts tally() {
@@ -82,6 +84,13 @@ public final class FaultInjector {
         return context.list();
     }
 
+    /** Lets time pass during a {@link GreyEpisode}, if this seed has one. Call it before {@link #begin}. */
+    public void runEpisode() {
+        if (grey != null) {
+            grey.runEpisode(clients);
+        }
+    }
+
     public void begin() {
         for (SimulatedNode node : cluster.nodes) {
             if (cluster.byzantine.needsRestarts(node.number)) {
@@ -94,8 +103,8 @@ public final class FaultInjector {
         if (!cluster.plan.cpuFaults.isEmpty()) {
             new CpuFaults(context).begin();
         }
-        if (!cluster.plan.greyFaults.isEmpty()) {
-            new GreyFaults(context).begin();
+        if (grey != null) {
+            grey.begin();
         }
         differing().ifPresent(DifferingMembers::begin);
         if (changes != null) {

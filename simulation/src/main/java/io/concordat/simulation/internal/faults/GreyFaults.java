@@ -3,6 +3,7 @@ package io.concordat.simulation.internal.faults;
 import static io.concordat.simulation.internal.faults.FaultContext.MILLI;
 
 import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.simulation.internal.clients.SimulatedClient;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.plan.GreyFault;
@@ -25,6 +26,23 @@ final class GreyFaults {
         this.kinds = cluster.plan.greyFaults.stream().sorted().toList();
     }
 
+    /** Lets time pass, if the seed allows an episode. */
+    void runEpisode(List<SimulatedClient> clients) {
+        GreyEpisode episode = new GreyEpisode(cluster, clients);
+        if (episode.possible() && episode.awaitReadiness()) {
+            context.next(schedule.split(), () -> {
+                SimulatedNode node = context.chooseNode();
+                episode.run(chooseFault(node), node);
+            });
+        }
+    }
+
+    private GreyFault chooseFault(SimulatedNode node) {
+        GreyFault kind = kinds.get(random.below(kinds.size()));
+        context.count(kind.word(), node);
+        return kind;
+    }
+
     void begin() {
         cluster.time.after(schedule.between(100, 12_000) * MILLI, null, Activity.FAULT, () -> {
             if (!context.over()) {
@@ -36,8 +54,7 @@ final class GreyFaults {
 
     private void injectAny() {
         SimulatedNode node = context.chooseNode();
-        GreyFault kind = kinds.get(random.below(kinds.size()));
-        context.count(kind.word(), node);
+        GreyFault kind = chooseFault(node);
         switch (kind) {
             // Most commands of a seed are small, so the limit is often far below a real MTU.
             case WRONG_MTU -> cluster.network.loseFramesAbove(node.number, (int) random.between(300, 1_450));

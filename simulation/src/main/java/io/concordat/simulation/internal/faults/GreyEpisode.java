@@ -1,0 +1,143 @@
+package io.concordat.simulation.internal.faults;
+
+import static io.concordat.simulation.internal.faults.FaultContext.MILLI;
+
+import io.concordat.api.Outcome;
+import io.concordat.error.ErrorCode;
+import io.concordat.protocol.Protocol.Role;
+import io.concordat.simulation.internal.clients.SimulatedClient;
+import io.concordat.simulation.internal.cluster.SimulatedCluster;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.invariants.Checks;
+import io.concordat.simulation.internal.invariants.ClientInvariants;
+import io.concordat.simulation.internal.invariants.HealthInvariants;
+import io.concordat.simulation.internal.plan.GreyFault;
+import io.concordat.simulation.internal.plan.SimulationPlan;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Half breaks one host of a healthy cluster under a light, steady load, and tells {@link HealthInvariants} what
+ * happens. It comes before the other faults of a seed, because among them no bound on progress would hold. It ends
+ * before the kernel gives up a connection, which would hide that a member noticed nothing by itself.
+ */
+public final class GreyEpisode {
+    private static final long STEP_MILLIS = 100;
+    private static final long LONGEST_START_MILLIS = 10_000;
+    /** The time that a group has to get around the broken host. */
+    private static final long SETTLING_MILLIS = 6_000;
+
+    private static final long SAMPLE_MILLIS = 2_000;
+    private static final long TIMEOUT_MILLIS = 1_500;
+    /** A member is behind after 3 s, and may just have set itself a goal when it stopped. */
+    private static final long LAG_MILLIS = 5_000;
+
+    private static final int MTU = 1_450;
+    private static final long SYNC_MILLIS = 300;
+    private static final long UPLINK_BYTES_PER_SECOND = 500_000;
+
+    private final SimulatedCluster cluster;
+    private final List<SimulatedClient> clients;
+    private final Checks checks;
+
+    private static final class Sample {
+        long sent;
+        long executed;
+        long prompt;
+    }
+
+    public GreyEpisode(SimulatedCluster cluster, List<SimulatedClient> clients) {
+        this.cluster = cluster;
+        this.clients = clients;
+        this.checks = cluster.invariants.checks;
+    }
+
+    /** Whether one member may fail, and nothing else in this seed stretches the usual times. */
+    boolean possible() {
+        SimulationPlan plan = cluster.plan;
+        int fewest = Map.of("raft", 3, "pbft", 4).getOrDefault(plan.protocol.name(), Integer.MAX_VALUE);
+        return plan.nodes >= fewest
+                && !cluster.byzantine.any()
+                && !plan.hostileClient
+                && plan.load == null
+                && plan.delayNanos + plan.bytesPerSecond + plan.lateNanos + plan.commandNanos == 0
+                && plan.settings.values().keySet().stream().noneMatch(key -> key.matches(".*(timeout|beat-interval)"))
+                && cluster.nodes.stream().noneMatch(SimulatedNode::differs);
+    }
+
+    /** Lets time pass until all members are ready; returns whether they are. */
+    boolean awaitReadiness() {
+        for (long passed = 0; passed < LONGEST_START_MILLIS && !checks.broken(); passed += STEP_MILLIS) {
+            if (cluster.nodes.stream().allMatch(node -> node.host()
+                    .filter(host -> host.conditions().isEmpty())
+                    .isPresent())) {
+                return true;
+            }
+            pass(STEP_MILLIS);
+        }
+        return false;
+    }
+
+    /** Lets time pass until the fault is over. */
+    public void run(GreyFault kind, SimulatedNode node) {
+        // PBFT has no rule that replaces a primary for being slow.
+        boolean setsThePace = node.monitor.role() == Role.PRIMARY && kind == GreyFault.WORN_DISK;
+        HealthInvariants invariants = new HealthInvariants(checks, kind.word() + " of node " + node.number);
+        clients.forEach(client -> client.rest(true));
+        switch (kind) {
+            case WRONG_MTU -> cluster.network.loseFramesAbove(node.number, MTU);
+            case WORN_DISK -> node.disk.faults().delayNanos = SYNC_MILLIS * MILLI;
+            case THIN_UPLINK -> cluster.network.limitUplink(node.number, UPLINK_BYTES_PER_SECOND);
+            case SILENT_HOST -> cluster.network.silence(node.number);
+        }
+        Sample sample = new Sample();
+        List<Long> executed = new ArrayList<>();
+        for (long at = 0; at < SETTLING_MILLIS + SAMPLE_MILLIS && !checks.broken(); at += STEP_MILLIS) {
+            executed.add(newestExecuted());
+            if (at >= LAG_MILLIS) {
+                long due = executed.get((int) ((at - LAG_MILLIS) / STEP_MILLIS));
+                cluster.nodes.forEach(each -> each.host()
+                        .ifPresent(host ->
+                                invariants.reportsItsLag(host.metrics(SimulatedCluster.GROUP), due, LAG_MILLIS)));
+            }
+            write(at < SETTLING_MILLIS ? new Sample() : sample);
+            pass(STEP_MILLIS);
+        }
+        pass(TIMEOUT_MILLIS);
+        if (!checks.broken()) {
+            invariants.quorumServes(sample.sent, sample.executed, SETTLING_MILLIS);
+        }
+        if (!checks.broken() && !setsThePace) {
+            invariants.quorumSetsThePace(sample.sent, sample.prompt, SYNC_MILLIS / 2);
+        }
+        GreyFaults.heal(cluster, kind, node);
+        clients.forEach(client -> client.rest(false));
+    }
+
+    private long newestExecuted() {
+        return cluster.nodes.stream()
+                .mapToLong(node -> cluster.invariants.execution.applied(node.number))
+                .max()
+                .orElse(0);
+    }
+
+    /** Each command is too large for the MTU. One that is also too large for the seed's limits does not count. */
+    private void write(Sample sample) {
+        long sentAt = cluster.time.now();
+        sample.sent++;
+        clients.get(clients.size() - 1).write(MTU, TIMEOUT_MILLIS * MILLI, outcome -> {
+            if (ClientInvariants.executed(outcome)) {
+                sample.executed++;
+                sample.prompt += cluster.time.now() - sentAt <= SYNC_MILLIS / 2 * MILLI ? 1 : 0;
+            } else if (outcome instanceof Outcome.Refused refused
+                    && refused.code().equals(ErrorCode.MALFORMED.name())) {
+                sample.sent--;
+            }
+        });
+    }
+
+    private void pass(long millis) {
+        cluster.time.runUntil(cluster.time.now() + millis * MILLI);
+    }
+}

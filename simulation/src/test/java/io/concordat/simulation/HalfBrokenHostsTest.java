@@ -1,0 +1,87 @@
+package io.concordat.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.faults.GreyEpisode;
+import io.concordat.simulation.internal.plan.GreyFault;
+import io.concordat.transport.wire.ClientWire.StatusReply;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** One host of a healthy cluster is half broken. {@link GreyEpisode} checks what the group and its members do. */
+@Tag("slow")
+class HalfBrokenHostsTest {
+    @ParameterizedTest
+    @CsvSource({"raft,WRONG_MTU", "raft,WORN_DISK", "raft,SILENT_HOST", "pbft,WRONG_MTU"})
+    void aLeaderThatHoldsUpItsGroupIsReplacedOnce(String protocol, GreyFault fault) {
+        ScriptedChanges script = healthy(protocol);
+        SimulatedNode leader = script.leader();
+        long term = leader.monitor.term();
+
+        run(script, fault, leader);
+
+        assertThat(script.cluster.nodes)
+                .filteredOn(node -> node != leader)
+                .allMatch(node -> node.monitor.term() == term + 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raft,WRONG_MTU", "raft,WORN_DISK", "pbft,WRONG_MTU"})
+    void aHalfBrokenFollowerCostsTheGroupNothing(String protocol, GreyFault fault) {
+        ScriptedChanges script = healthy(protocol);
+        SimulatedNode leader = script.leader();
+        long term = leader.monitor.term();
+        SimulatedNode follower = follower(script);
+
+        run(script, fault, follower);
+
+        assertThat(leader.monitor.term()).isEqualTo(term);
+        assertThat(status(follower).getConditionsCount() > 0).isEqualTo(fault == GreyFault.WRONG_MTU);
+    }
+
+    @Test
+    void theStatusShowsASyncWhileItHangs() {
+        ScriptedChanges script = healthy("raft");
+        SimulatedNode follower = follower(script);
+        follower.disk.faults().stallUntil(script.cluster.time.now() + 4_000 * ScriptedChanges.MILLI);
+
+        script.pass(3_900);
+        assertThat(status(follower).getSyncWaitMicros()).isBetween(3_000_000L, 3_900_000L);
+        script.pass(200);
+        assertThat(status(follower).getSyncWaitMicros()).isLessThan(100_000);
+    }
+
+    private static ScriptedChanges healthy(String protocol) {
+        ScriptedChanges script = new ScriptedChanges(
+                ScriptedChanges.plan(
+                                protocol, protocol.equals("raft") ? 3 : 4, Map.of("snapshot.every-commands", "200"))
+                        .with(plan -> {
+                            plan.changes = Set.of();
+                            plan.greyFaults = Set.of(GreyFault.values());
+                        }),
+                cluster -> true);
+        script.pass(500);
+        return script;
+    }
+
+    private static SimulatedNode follower(ScriptedChanges script) {
+        return script.cluster.nodes.stream()
+                .filter(SimulatedNode::follows)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void run(ScriptedChanges script, GreyFault fault, SimulatedNode node) {
+        new GreyEpisode(script.cluster, script.run.clients).run(fault, node);
+        assertThat(script.cluster.invariants.checks.violations()).isEmpty();
+    }
+
+    private static StatusReply status(SimulatedNode node) {
+        return node.host().orElseThrow().metrics(0);
+    }
+}
