@@ -5,6 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.change.PrimaryChange;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.Messages;
@@ -15,9 +16,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Requests for administrators. The leader answers them alone, also under PBFT. Futures fail with {@link
- * ClientException}; WRONG_IDENTITY means that this client's key is not enrolled as an administrator's. Thread-safe;
- * nothing here blocks.
+ * Requests for administrators. Unless a method says otherwise, the leader answers alone, also under PBFT. Futures fail
+ * with {@link ClientException}; WRONG_IDENTITY means that this client's key is not enrolled as an administrator's.
+ * Thread-safe; nothing here blocks.
  */
 public final class Administration {
     private static final int TRANSFER = 1;
@@ -38,11 +39,36 @@ public final class Administration {
     public record Leadership(int leader, long term) {}
 
     /**
-     * Transfers leadership to {@code node}, or with 0 to the member with the longest log. Fails with NO_SUCH_NODE, or
-     * with TRANSFER_FAILED after an election timeout.
+     * Makes {@code node} the leader, or with 0 another member than the present leader. Fails with NO_SUCH_NODE or
+     * TRANSFER_FAILED.
+     *
+     * <p>A Raft leader hands over within an election timeout, with 0 to the member with the longest log. Under PBFT the
+     * primary need not help: the backups end its view, and those of the members whose turn comes before that of {@code
+     * node}. After a TIMEOUT, the last of these views may still end.
      */
     public CompletableFuture<Leadership> transferLeadership(int node, Duration timeout) {
-        return Futures.map(ask(0, TRANSFER, node, timeout), done -> new Leadership(done.leader(), done.term()));
+        long by = context.deadline(timeout);
+        boolean pbft = context.setup.replies().everyMember();
+        CompletableFuture<Leadership> first = transfer(pbft, node, by);
+        return Futures.cancelling(first, first.exceptionallyCompose(failure -> {
+            if (!(Futures.cause(failure) instanceof ClientException e) || e.code() != ErrorCode.USAGE) {
+                return first;
+            }
+            // The files of this client may be older than a switch of the protocol.
+            CompletableFuture<Void> refreshed = new CompletableFuture<>();
+            client.refresh.before(true, () -> context.deliver(() -> refreshed.complete(null)));
+            return refreshed.thenCompose(
+                    done -> context.setup.replies().everyMember() == pbft ? first : transfer(!pbft, node, by));
+        }));
+    }
+
+    private CompletableFuture<Leadership> transfer(boolean pbft, int node, long by) {
+        return pbft
+                ? Futures.map(
+                        PrimaryChange.run(client, node, by), view -> new Leadership(view.primary(), view.number()))
+                : Futures.map(
+                        ask(0, TRANSFER, node, Duration.ofNanos(by - context.now())),
+                        done -> new Leadership(done.leader(), done.term()));
     }
 
     /**

@@ -63,6 +63,14 @@ public interface Protocol {
     }
 
     /**
+     * An administrator wants the leader of {@code term} replaced without its help, and asks each member for that. It
+     * must have no effect in any other term. Returns false if the protocol has no such means.
+     */
+    default boolean dismissLeader(long term) {
+        return false;
+    }
+
+    /**
      * A client waits until other members have executed what is committed here. If they would learn of that commit only
      * after a pause, the next step should tell them. Called between steps.
      */

@@ -55,6 +55,13 @@ class ChangeRulesTest {
     }
 
     @Test
+    void rotationIsSetOnlyWhereNoMemberOfAnOlderReleaseCanRun() {
+        Configuration rotating = three.next().withSetting("pbft.rotation-interval", "60s");
+        assertThat(ChangeRules.violation(three, rotating.withRevision(4))).contains("needs engine revision 5");
+        assertThat(ChangeRules.violation(three, rotating.withRevision(5))).isNull();
+    }
+
+    @Test
     void aClusterStaysAbleToRunAndToChange() {
         assertThat(ChangeRules.violation(three, three.next().withProtocol("pbft")))
                 .contains("at least 4 voters");

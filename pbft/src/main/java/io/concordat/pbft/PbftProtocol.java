@@ -1,6 +1,7 @@
 package io.concordat.pbft;
 
 import io.concordat.batch.Bundle;
+import io.concordat.change.internal.Rotation;
 import io.concordat.error.ErrorCode;
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Body;
@@ -46,6 +47,7 @@ public final class PbftProtocol implements Protocol {
     private final Forwarded forwarded;
     private final PendingRequests requests;
     private final PrimaryMonitor monitor;
+    private final Incumbency incumbency;
     private final SlotExecution execution;
     private final Agreement agreement;
     private final Checkpoints checkpoints;
@@ -77,11 +79,12 @@ public final class PbftProtocol implements Protocol {
         this.requests = new PendingRequests(core);
         this.execution = new SlotExecution(core, start, requests, forwarded);
         this.monitor = new PrimaryMonitor(core.config);
+        this.incumbency = new Incumbency(core.view, Rotation.intervalNanos(start.settings()));
         this.contact = new PeerContact(core);
         this.agreement = new Agreement(core, execution, forwarded, contact);
         this.checkpoints = new Checkpoints(core, execution);
         this.stall = new StallWatch(core, execution, checkpoints);
-        this.changer = new ViewChanger(core, checkpoints, agreement);
+        this.changer = new ViewChanger(core, checkpoints, agreement, incumbency);
         this.compaction = new PbftCompaction(core, checkpoints, start);
         this.catchup = new Catchup(core, execution, changer, compaction, contact);
         this.retransmission = new Retransmission(core, execution, checkpoints, changer, contact);
@@ -198,6 +201,7 @@ public final class PbftProtocol implements Protocol {
         if (execution.executed() > executed) {
             executed = execution.executed();
             checkpoints.settle();
+            incumbency.decided(core.now());
         }
         if (core.slots.low() > low) {
             agreement.resume(changer.begun());
@@ -281,6 +285,12 @@ public final class PbftProtocol implements Protocol {
     @Override
     public void avoidLeading(boolean avoids) {
         avoidsLeading = avoids;
+    }
+
+    @Override
+    public boolean dismissLeader(long term) {
+        incumbency.dismiss(term);
+        return true;
     }
 
     @Override

@@ -29,6 +29,7 @@ final class ViewChanger {
     private final PbftCore core;
     private final Checkpoints checkpoints;
     private final Agreement agreement;
+    private final Incumbency incumbency;
     private final ComplaintTally tally;
     private final SortedMap<Integer, ViewChange> changes = new TreeMap<>();
     private final SortedSet<Integer> silent = new TreeSet<>();
@@ -45,10 +46,11 @@ final class ViewChanger {
     /** The complaints with which this replica has left the last view, if it had them. */
     private @Nullable Complaints endOfLastView;
 
-    ViewChanger(PbftCore core, Checkpoints checkpoints, Agreement agreement) {
+    ViewChanger(PbftCore core, Checkpoints checkpoints, Agreement agreement, Incumbency incumbency) {
         this.core = core;
         this.checkpoints = checkpoints;
         this.agreement = agreement;
+        this.incumbency = incumbency;
         this.tally = new ComplaintTally(core.quorums, core.config);
     }
 
@@ -178,7 +180,7 @@ final class ViewChanger {
         } else if (abandoned()) {
             return "has left it";
         }
-        return silent.contains(core.view.primary()) ? "has lost its state" : null;
+        return silent.contains(core.view.primary()) ? "has lost its state" : incumbency.over();
     }
 
     /** Whether the primary itself has sent a VIEW-CHANGE for a later view. */

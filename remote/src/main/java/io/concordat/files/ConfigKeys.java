@@ -12,6 +12,7 @@ import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.LocalOverrides;
 import io.concordat.change.internal.RestoreFloor;
+import io.concordat.change.internal.Rotation;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
@@ -101,6 +102,9 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, DURATION, "pbft.request-timeout", "2s", "100ms to 60s")
                     .means("How long a request may wait before a backup suspects the primary. The timeout grows"
                             + " while views keep failing."),
+            ConfigKey.of(CLUSTER, DURATION, Rotation.KEY, "", "1s to 86400s")
+                    .means("How long a member stays the primary of a busy group before the next one takes over."
+                            + " By default, a primary stays until it fails."),
             ConfigKey.of(CLUSTER, NUMBER, "pbft.checkpoint-interval", "64", "8 to 1024")
                     .means("The number of slots between two checkpoints. At most twice as many slots are under"
                             + " agreement at one time."),

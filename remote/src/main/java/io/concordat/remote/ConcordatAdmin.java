@@ -531,7 +531,7 @@ public final class ConcordatAdmin implements AutoCloseable {
         return inGroups(GroupOperations::saveSnapshots);
     }
 
-    /** As {@link Administration#transferLeadership}; Raft only. */
+    /** As {@link Administration#transferLeadership}. */
     public Administration.Leadership transferLeadership(String group, int node) {
         return inGroups(groups -> groups.transferLeadership(group, node));
     }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,22 +34,24 @@ public final class AdminCommands {
         @Command(
                 name = "transfer",
                 description = {
-                    "Make NODE the leader. Writes wait during the transfer, usually for a few"
-                            + " milliseconds. If NODE has not become the leader within an election timeout, the old"
-                            + " leader continues. Needs the cluster's admin.toml.",
+                    "Make NODE the leader, or without NODE another member. Writes wait during the transfer, usually"
+                            + " for a few milliseconds. Under Raft, the old leader continues if NODE has not become the"
+                            + " leader within an election timeout. Under PBFT, the backups replace the primary without"
+                            + " its help. Needs the cluster's admin.toml.",
                     ""
                 },
                 footer = {
                     "",
                     "Exit status: 0 NODE leads, 1 it does not (TRANSFER_FAILED), 2 no such node, 3 no leader was found,"
-                            + " 8 the key is not an administrator's."
+                            + " 4 timed out, 8 the key is not an administrator's."
                 })
         int transfer(
-                @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
+                @Parameters(paramLabel = "NODE", arity = "0..1", description = MemberArgument.HELP) @Nullable
+                        String member,
                 @Mixin ClientOptions target,
                 @Mixin Output output) {
             Map<String, Map<String, Object>> led = administer(target, (connection, administration) -> {
-                int node = target.member(connection, member);
+                int node = member == null ? 0 : target.member(connection, member);
                 Administration.Leadership now = ClientOptions.await(
                         administration.transferLeadership(node, target.timeout()), target.timeout());
                 return named(Json.object("leader", now.leader(), "term", now.term()), connection, now.leader());

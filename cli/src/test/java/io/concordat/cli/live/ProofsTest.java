@@ -65,8 +65,15 @@ class ProofsTest {
         long saved = (Long)
                 cluster.json("snapshot save --timeout 20s").exits(0).object().get("index");
         assertThat(saved).as("states are proved at checkpoints").isPositive().matches(index -> index % 64 == 0);
-        assertThat(cluster.json("leader transfer 2").exits(2).error().toString())
-                .contains("not supported by this version of PBFT");
+    }
+
+    @Test
+    void anAdministratorReplacesThePrimary() {
+        assertThat(cluster.json("leader transfer 2 --timeout 30s").exits(0).object())
+                .containsEntry("leader", 2L);
+        assertThat(cluster.json("leader transfer --timeout 30s").exits(0).object())
+                .doesNotContainEntry("leader", 2L);
+        cluster.json("counter add replaced --timeout 20s").exits(0);
     }
 
     @Test

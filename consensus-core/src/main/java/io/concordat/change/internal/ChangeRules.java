@@ -48,6 +48,7 @@ public final class ChangeRules {
             }
         }
         String reason = ofProtocol(present.roster(), next);
+        reason = reason == null ? Rotation.violation(next) : reason;
         reason = reason == null ? ofMembers(present, next) : reason;
         reason = reason == null ? ClientRights.violation(present, next) : reason;
         return reason == null ? GroupRules.violation(present, next) : reason;

@@ -2,9 +2,11 @@ package io.concordat.engine.internal.intake;
 
 import io.concordat.api.Condition;
 import io.concordat.batch.Bundle;
+import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
+import io.concordat.change.internal.Dismissal;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.internal.context.ClientFrames;
@@ -73,6 +75,9 @@ public final class Admission {
         /** From an administrator. */
         void admin(ClientConnection from, long id, AdminRequest request);
 
+        /** From an administrator. */
+        void dismiss(ClientConnection from, long id, Dismissal dismissal);
+
         /** A client has sent something while the group has no leader, or something that only the leader serves. */
         void missed();
 
@@ -103,7 +108,7 @@ public final class Admission {
                 case QUERY -> query(client, frame);
                 case STATUS -> status(client, Protobuf.decode(ClientWire.StatusRequest.parser(), frame.header()));
                 case PROOF -> owner.proof(client, frame, connections.computeIfAbsent(client, this::open).share.proofs);
-                case ADMIN -> admin(client, Protobuf.decode(ClientWire.AdminRequest.parser(), frame.header()));
+                case ADMIN -> admin(client, frame);
                 default -> throw new MalformedException("a client does not send " + frame.kind());
             }
         } catch (MalformedException e) {
@@ -328,16 +333,20 @@ public final class Admission {
         client.send(context.frames().noAnswer(query.getId(), why));
     }
 
-    private void admin(ClientConnection client, ClientWire.AdminRequest asked) throws MalformedException {
+    private void admin(ClientConnection client, Frame frame) throws MalformedException {
+        ClientWire.AdminRequest asked = Protobuf.decode(ClientWire.AdminRequest.parser(), frame.header());
         AdminRequest request = ClientFrames.adminRequest(asked);
+        boolean dismisses = asked.getOperation() == Dismissal.OPERATION && frame.payloadLength() > 0;
         Effect.RoleChanged now = owner.role();
         // Every member can write its own snapshot, when the request names a node.
-        boolean anywhere = request instanceof AdminRequest.TakeSnapshot && asked.getNode() != 0;
+        boolean anywhere = dismisses || (request instanceof AdminRequest.TakeSnapshot && asked.getNode() != 0);
         AdminRequest.Outcome no = !client.admin()
                 ? new AdminRequest.Outcome.Refused(ErrorCode.WRONG_IDENTITY, "this key is not an administrator's")
                 : now.role().leads() || anywhere ? null : new AdminRequest.Outcome.Refused(ErrorCode.NOT_LEADER, "");
         if (no != null) {
             client.send(context.frames().adminReply(asked.getId(), now.leader(), no));
+        } else if (dismisses) {
+            owner.dismiss(client, asked.getId(), ByteReader.all(frame.joinedPayload(), Dismissal::decode));
         } else {
             if (request instanceof AdminRequest.TakeSnapshot) {
                 saved = true;

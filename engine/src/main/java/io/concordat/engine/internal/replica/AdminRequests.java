@@ -1,11 +1,13 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.change.internal.Dismissal;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.Protocol;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -16,11 +18,13 @@ final class AdminRequests {
     private static final long LONGEST_TRANSFER_NANOS = 5_000_000_000L; // a protocol answers long before
 
     private final ReplicaLoop replica;
+    private final Protocol protocol;
     private final TreeMap<Long, Consumer<AdminRequest.Outcome>> open = new TreeMap<>();
     private long last;
 
-    AdminRequests(ReplicaLoop replica) {
+    AdminRequests(ReplicaLoop replica, Protocol protocol) {
         this.replica = replica;
+        this.protocol = protocol;
     }
 
     void request(AdminRequest request, Consumer<AdminRequest.Outcome> requester) {
@@ -46,6 +50,17 @@ final class AdminRequests {
             replica.loop.schedule(LONGEST_TRANSFER_NANOS, () -> over.complete(null));
             replica.guarded(() -> request(new AdminRequest.TransferLeadership(node), outcome -> over.complete(null)));
         });
+    }
+
+    /** Answers at once, with the leader that this replica still follows. */
+    AdminRequest.Outcome dismiss(Dismissal dismissal) {
+        Protocol.Status now = protocol.status();
+        if (dismissal.epoch() != now.epoch()) {
+            return new AdminRequest.Outcome.Refused(ErrorCode.NOT_READY, "it is in epoch " + now.epoch());
+        }
+        return protocol.dismissLeader(dismissal.view())
+                ? new AdminRequest.Outcome.Leads(now.leader(), now.term())
+                : new AdminRequest.Outcome.Refused(ErrorCode.USAGE, "this protocol cannot dismiss its leader");
     }
 
     void done(Effect.AdminDone done) {

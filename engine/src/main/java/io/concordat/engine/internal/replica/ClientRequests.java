@@ -2,6 +2,7 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.Dismissal;
 import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ReplicaContext;
@@ -142,6 +143,17 @@ final class ClientRequests implements Admission.Owner {
 
     @Override
     public void admin(ClientConnection from, long id, AdminRequest asked) {
+        administer(from, id, asked, answer -> to.admin.request(asked, answer));
+    }
+
+    @Override
+    public void dismiss(ClientConnection from, long id, Dismissal dismissal) {
+        ticker.demanded();
+        administer(from, id, dismissal, answer -> answer.accept(to.admin.dismiss(dismissal)));
+    }
+
+    private void administer(
+            ClientConnection from, long id, Object asked, Consumer<Consumer<AdminRequest.Outcome>> onLoop) {
         Consumer<AdminRequest.Outcome> answer = outcome -> {
             LOG.info(
                     "group {}: an administrator asked for {}: {}",
@@ -151,7 +163,7 @@ final class ClientRequests implements Admission.Owner {
             from.send(context.frames().adminReply(id, role().leader(), outcome));
         };
         replica.postHere(
-                () -> to.admin.request(asked, answer),
+                () -> onLoop.accept(answer),
                 () -> answer.accept(new AdminRequest.Outcome.Refused(ErrorCode.NOT_LEADER, "")));
     }
 

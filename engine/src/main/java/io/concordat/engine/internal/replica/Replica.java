@@ -59,7 +59,7 @@ public final class Replica extends ReplicaLoop {
     private final Clock clock;
     private final Protocol protocol;
     private final Effects effects = new Effects();
-    private final AdminRequests admin = new AdminRequests(this);
+    private final AdminRequests admin;
 
     private final StateLossMonitor stateLoss;
     private final DurableProgress progress;
@@ -120,6 +120,7 @@ public final class Replica extends ReplicaLoop {
         this.listener = listener;
         this.clock = context.clock();
         this.protocol = ProtocolWiring.start(context, start);
+        this.admin = new AdminRequests(this, protocol);
         this.now = clock.monotonicNanos();
         this.quiescence = new Quiescence(context, idle.heartbeats(), protocol, this::unoccupied, () -> post(() -> {}));
         this.ticker = new Ticker(context, idle, protocol, quiescence, new FromTicker());

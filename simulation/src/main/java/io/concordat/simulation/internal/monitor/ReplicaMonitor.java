@@ -626,6 +626,11 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
+        public boolean dismissLeader(long term) {
+            return inner.dismissLeader(term);
+        }
+
+        @Override
         public void keepLogAfter(long index) {
             inner.keepLogAfter(index);
         }
