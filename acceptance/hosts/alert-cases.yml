@@ -55,6 +55,35 @@ tests:
         exp_alerts:
           - exp_labels: {job: concordat, node: "2", group: main, condition: disk-full, severity: critical}
             exp_annotations: {summary: "Node 2 reports disk-full in group main. Read its log."}
+  # Node 4 is a learner: it is neither missed while it is behind, nor a spare while it is ready.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_quorum{job="concordat",node="1"}', values: 2x12}
+      - {series: 'concordat_voter{job="concordat",node="1"}', values: 1x12}
+      - {series: 'concordat_voter{job="concordat",node="2"}', values: 1x12}
+      - {series: 'concordat_voter{job="concordat",node="3"}', values: 1x12}
+      - {series: 'concordat_voter{job="concordat",node="4"}', values: 0x12}
+      - {series: 'concordat_ready{job="concordat",node="1",group="main"}', values: 1x12}
+      - {series: 'concordat_ready{job="concordat",node="2",group="main"}', values: 1x12}
+      - {series: 'concordat_ready{job="concordat",node="3",group="main"}', values: 0x8 1x3}
+      - {series: 'concordat_ready{job="concordat",node="4",group="main"}', values: 0x4 1x7}
+      - {series: 'concordat_condition{job="concordat",node="3",group="main",condition="behind"}', values: 0x4 1x3 0x3}
+      - {series: 'concordat_condition{job="concordat",node="4",group="main",condition="behind"}', values: 1x4 0x7}
+    promql_expr_test:
+      - expr: concordat:spare_voters
+        eval_time: 10m
+        exp_samples:
+          - {labels: 'concordat:spare_voters{job="concordat",group="main"}', value: 1}
+    alert_rule_test:
+      - {alertname: ConcordatNoRedundancy, eval_time: 4m}
+      - {alertname: ConcordatNoRedundancy, eval_time: 6m}
+      - alertname: ConcordatNoRedundancy
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {job: concordat, group: main, severity: warning}
+            exp_annotations:
+              summary: "Group main has no spare voter, because one is behind. Stop no other voter; lower the load or repair what is slow."
+      - {alertname: ConcordatNoRedundancy, eval_time: 10m}
   # A member that has repaired itself between two scrapes.
   - interval: 1m
     input_series:

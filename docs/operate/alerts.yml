@@ -58,6 +58,21 @@ groups:
         annotations:
           summary: "Node {{ or $labels.exported_node $labels.node }} is not ready in group {{ $labels.group }}: {{ $labels.condition }}."
 
+      # How many more voters a group can lose. Nodes before release 0.5 do not say whether they vote, and count as voters.
+      - record: concordat:spare_voters
+        expr: |
+          sum by (job, group) (concordat_ready unless on (job, instance, node, exported_node) concordat_voter == 0)
+            - on (job) group_left max by (job) (concordat_quorum)
+
+      - alert: ConcordatNoRedundancy
+        expr: |
+          concordat:spare_voters <= 0 and on (job, group)
+            (concordat_condition{condition="behind"} == 1 unless on (job, instance, node, exported_node) concordat_voter == 0)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} has no spare voter, because one is behind. Stop no other voter; lower the load or repair what is slow."
+
       - alert: ConcordatMemberBroken
         expr: concordat_condition{condition=~"disk-full|states-differ|stalled|machine-blocked|failed"} == 1
         for: 30s

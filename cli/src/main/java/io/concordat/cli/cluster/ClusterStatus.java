@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -79,6 +81,18 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
 
     public long reachable() {
         return reachableNodes().count();
+    }
+
+    /** The codes of the conditions of each node that has answered. */
+    Map<Integer, Set<String>> conditions() {
+        Map<Integer, Set<String>> all = new TreeMap<>();
+        answers.forEach((node, answer) -> {
+            StatusReply status = answer.status();
+            if (status != null) {
+                all.put(node, status.getConditionsMap().keySet());
+            }
+        });
+        return all;
     }
 
     Stream<StatusReply> reachableNodes() {

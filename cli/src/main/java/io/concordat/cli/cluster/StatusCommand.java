@@ -3,6 +3,7 @@ package io.concordat.cli.cluster;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.MemberNames;
+import io.concordat.change.internal.Redundancy;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
@@ -50,6 +51,7 @@ public final class StatusCommand extends ClientCommand {
             output.named(rows(groups, versions(groups)));
             List<String> differing = new ArrayList<>();
             groups.forEach((group, report) -> {
+                report.redundancy().warning(group).ifPresent(Output::say);
                 String divergence = report.status().divergence();
                 if (divergence != null) {
                     differing.add("group " + group + ": " + divergence);
@@ -71,7 +73,11 @@ public final class StatusCommand extends ClientCommand {
         }
     }
 
-    private record Report(ClusterStatus status, Map<Integer, Integer> evidence, EpochHistory history) {}
+    private record Report(ClusterStatus status, Map<Integer, Integer> evidence, EpochHistory history) {
+        Redundancy redundancy() {
+            return new Redundancy(history.roster(), status.conditions());
+        }
+    }
 
     private static Report ask(ClientOptions group) {
         try (ClusterConnection connection = group.connect()) {
@@ -110,6 +116,7 @@ public final class StatusCommand extends ClientCommand {
                 row.put("group", group);
             }
             if (answer.status() != null) {
+                row.put("spareVoters", report.redundancy().spareVoters());
                 row.putAll(versions.of(node, group::equals));
             }
             rows.add(row);

@@ -4,6 +4,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.MemberNames;
+import io.concordat.change.internal.Redundancy;
 import io.concordat.node.Json;
 import io.concordat.node.internal.meters.DiskSpace;
 import io.concordat.transport.wire.ClientWire.StatusReply;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * What the status page shows, as JSON. A Byzantine member may report anything, so its texts are cut, and no single
@@ -61,6 +63,7 @@ record Overview(
                 .findFirst()
                 .orElse(own.getCommitIndex());
         Map<String, Object> group = Json.object("name", name, "leader", own.getLeader(), "term", own.getTerm());
+        group.put("spareVoters", redundancy(ofGroup).spareVoters());
         group.put("firstIndex", own.getFirstIndex());
         group.put("lastIndex", own.getLastIndex());
         group.put("snapshotIndex", own.getSnapshotIndex());
@@ -72,6 +75,17 @@ record Overview(
         LoadHistory history = histories.get(name);
         group.put("samples", history == null ? List.of() : samples(history, nanos));
         return group;
+    }
+
+    private Redundancy redundancy(List<MemberReport> ofGroup) {
+        Map<Integer, Set<String>> conditions = new TreeMap<>();
+        for (MemberReport report : ofGroup) {
+            StatusReply status = report.status();
+            if (status != null) {
+                conditions.put(report.node(), status.getConditionsMap().keySet());
+            }
+        }
+        return new Redundancy(configuration.roster(), conditions);
     }
 
     /** Seconds before now, commands per second, milliseconds of a request and of a synced write. */
@@ -122,6 +136,14 @@ record Overview(
         }
         List<String> all = new ArrayList<>();
         unreachable.forEach((node, why) -> all.add("Node " + shown(node) + " does not answer: " + why));
+        reports.stream()
+                .collect(Collectors.groupingBy(MemberReport::group, TreeMap::new, Collectors.toList()))
+                .forEach((group, ofGroup) -> {
+                    // Members that have not been asked yet are not missing.
+                    if (ofGroup.size() >= configuration.roster().voters().size()) {
+                        redundancy(ofGroup).warning(group).ifPresent(all::add);
+                    }
+                });
         all.addAll(warnings);
         return all;
     }

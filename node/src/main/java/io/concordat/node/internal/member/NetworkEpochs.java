@@ -135,6 +135,12 @@ public final class NetworkEpochs extends NodeEpochs {
                 new NodeGauge("voters", "voters of the cluster", () -> known().roster()
                         .voters()
                         .size()),
+                new NodeGauge("quorum", "voters that a decision needs", () -> known().roster()
+                        .quorum()),
+                new NodeGauge(
+                        "voter",
+                        "1 if this node is a voter",
+                        () -> known().roster().voter(parts.self()).isPresent() ? 1 : 0),
                 new NodeGauge(
                         "connected.voters",
                         "voters that this node is connected to, with itself",

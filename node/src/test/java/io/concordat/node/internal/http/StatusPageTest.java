@@ -106,6 +106,16 @@ class StatusPageTest {
     }
 
     @Test
+    void aVoterThatIsBehindLeavesNoRedundancy() {
+        assertThat(overview(ROOMY, status(1, 9), status(2, 9), status(3, 9), status(4, 9)))
+                .contains("\"spareVoters\":1", "\"warnings\":[]");
+        StatusReply.Builder slow = status(4, 2).putConditions("behind", "by 7 batches");
+        assertThat(overview(ROOMY, status(1, 9), status(2, 9), status(3, 9), slow))
+                .contains("\"spareVoters\":0", "Group main has no redundancy, because node 4 is behind");
+        assertThat(overview(ROOMY, slow)).doesNotContain("no redundancy");
+    }
+
+    @Test
     void latencyComesFromTheMembersThatAnswerAndARestartIsNoSample() {
         LoadHistory history = new LoadHistory();
         StatusReply.Builder leader = status(2, 0).setRequests(10).setRequestNanos(SECOND);

@@ -169,7 +169,8 @@ function show() {
     [pbft ? 'Primary' : 'Leader', group.leader > 0 ? `node ${group.leader}` : 'none'],
     [pbft ? 'View' : 'Term', whole(group.term)],
     ['Ready voters', asking(data) ? '–' : `${readyVoters(group)} of ${voters}`],
-    ['Quorum', whole(data.quorum)]]);
+    ['Quorum', whole(data.quorum)],
+    ['Spare voters', asking(data) ? '–' : whole(Math.max(0, group.spareVoters))]]);
   find('#warnings').hidden = data.warnings.length === 0;
   fill(find('#warnings ul'), data.warnings.map(text => element('li', '', text)));
   fill(find('#members'), group.members.map(member => memberRow(member, data, group)));
