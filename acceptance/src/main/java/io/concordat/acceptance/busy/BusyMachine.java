@@ -13,23 +13,31 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** For busy.sh: one fault under load, on members that share a core. Prints the figures; the script judges them. */
+/** For busy.sh: one fault under load, on members that share a core. Prints the figures for the script to judge. */
 @NullMarked
 public final class BusyMachine {
     private static final int LARGE_BYTES = 200_000;
     /** Reports are up to 200 ms old, so a member that follows the group seems to lack a few batches. */
     private static final int FEW_BATCHES = 16;
 
+    /** A member without spare CPU stays behind under the load. It must be ready so long after the load has ended. */
+    private static final int SETTLE_SECONDS = 90;
+
     private final Path cluster;
     private final int groups;
     private final double scale;
     private final Members members;
     private final List<Answers> loads = new CopyOnWriteArrayList<>();
+    /** The additions to the counter "n" that were answered. */
+    private final AtomicLong added = new AtomicLong();
+
+    private volatile boolean loaded = true;
 
     private BusyMachine(String[] args) {
         this.cluster = Path.of(args[1]);
@@ -83,7 +91,7 @@ public final class BusyMachine {
         Timeline.say("all processes are up");
         boolean ready = Timeline.await(60, () -> members.all(Report::ready) && small.anySince(up));
         Timeline.sleep(10 * scale);
-        return figures(before, small.longestGap(up), "\"ready\":%b,\"upSeconds\":%.1f", ready, up - killed);
+        return figures(before, small.longestGap(up), "\"readyUnderLoad\":%b,\"upSeconds\":%.1f", ready, up - killed);
     }
 
     private String largeWrites() throws Exception {
@@ -104,7 +112,7 @@ public final class BusyMachine {
         return figures(
                 before,
                 Math.max(small.longestGap(killed), large.longestGap(killed)),
-                "\"ready\":%b,\"readySeconds\":%.1f,\"largePerSecond\":{\"away\":%.1f,\"catchingUp\":%.1f}",
+                "\"readyUnderLoad\":%b,\"readySeconds\":%.1f,\"largePerSecond\":{\"away\":%.1f,\"catchingUp\":%.1f}",
                 ready,
                 caughtUp - up,
                 rate,
@@ -124,14 +132,14 @@ public final class BusyMachine {
         boolean ready = Timeline.await(30, () -> members.all(Report::ready));
         double took = Timeline.now() - up;
         Timeline.sleep(2);
-        return figures(before, small.longestGap(killed), "\"ready\":%b,\"readySeconds\":%.1f", ready, took);
+        return figures(before, small.longestGap(killed), "\"readyUnderLoad\":%b,\"readySeconds\":%.1f", ready, took);
     }
 
     /** The counter expires during the pause, so the paused member wakes up with a timer that is overdue. */
     private String pausedBackup() throws Exception {
         Answers small = steady(20, 1);
         CounterClient counters = connect().counters();
-        counters.add("n", 1).join().orThrow();
+        add(counters).join().orThrow();
         shareCores(6);
         counters.addAndExpire("lease", 1, Duration.ofMillis(1500)).join().orThrow();
         Timeline.sleep(0.5);
@@ -146,12 +154,20 @@ public final class BusyMachine {
         double killed = Timeline.now();
         members.kill(List.of(backups.get(1)));
         Timeline.sleep(3);
-        return figures(before, small.longestGap(killed), "\"ready\":%b,\"aloneAfterPause\":%d", ready, alone);
+        boolean answered = Timeline.await(60, () -> small.anySince(killed + 1));
+        double gap = small.longestGap(killed);
+        members.restart(backups.get(1));
+        return figures(
+                before,
+                gap,
+                "\"readyUnderLoad\":%b,\"aloneAfterPause\":%d,\"answeredAfterKill\":%b",
+                ready,
+                alone,
+                answered);
     }
 
     private String coldGroups() throws Exception {
-        ConcordatClient client = ConcordatClient.connect(
-                cluster.resolve("client.toml"), cluster.resolve("cluster.toml"), Duration.ofSeconds(60));
+        ConcordatClient client = connectPatiently();
         Answers first = newLoad();
         shareCores(0);
         long before = members.views();
@@ -165,14 +181,22 @@ public final class BusyMachine {
         double took = Timeline.now() - began;
         double gap = first.longestGap(began);
         Timeline.sleep(2);
-        boolean ready = Timeline.await(10, () -> members.all(Report::ready));
-        return figures(before, gap, "\"ready\":%b,\"answerSeconds\":%.1f", ready, took);
+        return figures(before, gap, "\"answerSeconds\":%.1f", took);
     }
 
+    /** Ends the load, and waits until the cluster has settled. */
     private String figures(long viewsBefore, double gap, String format, Object... values) {
+        loaded = false;
+        boolean ready = Timeline.await(SETTLE_SECONDS, () -> members.all(Report::ready));
+        long acknowledged = added.get();
+        long stored = acknowledged == 0
+                ? 0
+                : connectPatiently().counters().get("n").join().orThrow();
         return String.format(
                 Locale.ROOT,
-                "{\"newViews\":%d,\"alone\":%d,\"failed\":%d,\"gapSeconds\":%.1f,%s}",
+                "{\"ready\":%b,\"lost\":%d,\"newViews\":%d,\"alone\":%d,\"failed\":%d,\"gapSeconds\":%.1f,%s}",
+                ready,
+                Math.max(0, acknowledged - stored),
                 members.views() - viewsBefore,
                 members.alone(),
                 loads.stream().mapToInt(Answers::failed).sum(),
@@ -202,18 +226,25 @@ public final class BusyMachine {
         Answers answers = newLoad();
         List<CounterClient> counters =
                 Stream.generate(() -> connect().counters()).limit(clients).toList();
-        counters.stream().map(each -> each.add("n", 1)).toList().forEach(CompletableFuture::join);
+        counters.stream().map(this::add).toList().forEach(CompletableFuture::join);
         Timeline.inBackground(() -> {
             double from = Timeline.now();
-            for (int sent = 0; ; sent++) {
+            for (int sent = 0; loaded; sent++) {
                 Timeline.sleep(from + (double) sent / rate - Timeline.now());
                 double began = Timeline.now();
-                CompletableFuture<Void> unused = counters.get(sent % clients)
-                        .add("n", 1)
+                CompletableFuture<Void> unused = add(counters.get(sent % clients))
                         .thenAccept(result -> answers.ended(began, result instanceof CounterResult.Value));
             }
         });
         return answers;
+    }
+
+    private CompletableFuture<CounterResult> add(CounterClient counters) {
+        return counters.add("n", 1).whenComplete((result, failure) -> {
+            if (result instanceof CounterResult.Value) {
+                added.incrementAndGet();
+            }
+        });
     }
 
     /** Each writer sends its next command to g1 when the last one is answered. */
@@ -224,7 +255,7 @@ public final class BusyMachine {
             byte[] bytes = new byte[LARGE_BYTES];
             new Random(writer).nextBytes(bytes);
             Timeline.inBackground(() -> {
-                while (true) {
+                while (loaded) {
                     double began = Timeline.now();
                     answers.ended(began, group.submit(Bytes.wrap(bytes)).join() instanceof Outcome.Reply);
                 }
@@ -241,6 +272,11 @@ public final class BusyMachine {
 
     private ConcordatClient connect() {
         return ConcordatClient.connect(cluster.resolve("client.toml"));
+    }
+
+    private ConcordatClient connectPatiently() {
+        return ConcordatClient.connect(
+                cluster.resolve("client.toml"), cluster.resolve("cluster.toml"), Duration.ofSeconds(60));
     }
 
     private void logEachSecond() {
