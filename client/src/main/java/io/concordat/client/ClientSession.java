@@ -2,6 +2,7 @@ package io.concordat.client;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.Waiting;
 import io.concordat.client.internal.session.SessionCore;
 import io.concordat.client.internal.session.SessionReceiver;
 import java.time.Duration;
@@ -64,7 +65,8 @@ public final class ClientSession {
     }
 
     static SessionReceiver receiver(Listener listener) {
-        return listener == Listener.NONE ? SessionReceiver.NONE : new SessionReceiver(listener::event, listener::lost);
+        Waiting waiting = listener instanceof Waiting atTimes ? atTimes : () -> true;
+        return listener == Listener.NONE ? SessionReceiver.NONE : new SessionReceiver(listener::event, listener::lost, waiting);
     }
 
     /** Receives a session's events. Called on the callbacks executor, one call at a time, in order. */

@@ -47,13 +47,13 @@ public record ClientSetup(
     /**
      * The client's own timeouts, in nanoseconds; each call has its deadline besides.
      *
-     * @param attempt how long to wait for one node before trying another. It may exceed a usual failover, because a
-     *     broken connection is detected at once
+     * @param attempt how long to wait for a connection, and for an answer before the request is sent again. It may
+     *     exceed a usual failover, because a broken connection and a silent leader are detected without it
      * @param firstBackoff the first pause between attempts; doubled per failure, with jitter
      * @param longestBackoff the longest pause while looking for the leader
      * @param busyBackoff the longest pause after BUSY, and every pause once the retry budget is spent
      * @param alone under PBFT, how long only the primary has a command before it is sent to all members
-     * @param suspicion for how long a node that did not answer is not tried as the leader
+     * @param suspicion for how long a node whose connection has failed is not tried as the leader
      */
     public record Timeouts(
             long attempt, long alone, long firstBackoff, long longestBackoff, long busyBackoff, long suspicion) {

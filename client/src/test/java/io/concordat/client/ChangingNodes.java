@@ -187,6 +187,8 @@ final class ChangingNodes {
     void run(Duration time) {
         for (long millis = 0; millis < time.toMillis(); millis++) {
             runtime.run(Duration.ofMillis(1));
+            network.arrived.addAll(network.rollCalls);
+            network.rollCalls.clear();
             while (!network.arrived.isEmpty()) {
                 Arrived what = network.next();
                 received.add(what);
@@ -244,6 +246,7 @@ final class ChangingNodes {
                         .setId(Protobuf.decode(ClientWire.StatusRequest.parser(), header)
                                 .getId())
                         .setEpoch(epochOf(what.node()))
+                        .setLeader(leader())
                         .setChanges(!node.oldRelease)
                         .setRelease(node.release)
                         .setAppliedIndex(node.applied)

@@ -5,6 +5,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.bytes.Protobuf;
 import io.concordat.config.Limits;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientDialer;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -23,6 +25,8 @@ final class FakeNodes implements ClientDialer {
     private final VirtualRuntime runtime;
     private final List<Wire> wires = new ArrayList<>();
     final List<Arrived> arrived = new ArrayList<>();
+    final List<Arrived> rollCalls = new ArrayList<>();
+    final Map<Integer, ClientWire.StatusReply> views = new TreeMap<>();
     final Set<Integer> down = new TreeSet<>();
     final List<Integer> dialled = new ArrayList<>();
     String rejection = "";
@@ -104,10 +108,45 @@ final class FakeNodes implements ClientDialer {
 
     /** Opens, renews and closes sessions by itself, so that tests need only care about commands. */
     private void took(Arrived what) {
-        if (opens && what.frame.kind() == Frame.Kind.BUNDLE && what.bundle().kind() != Bundle.Kind.COMMANDS) {
+        if (isRollCall(what.frame)) {
+            answerRollCall(what);
+        } else if (opens && what.frame.kind() == Frame.Kind.BUNDLE && what.bundle().kind() != Bundle.Kind.COMMANDS) {
             accept(what);
         } else {
             arrived.add(what);
+        }
+    }
+
+    static boolean isRollCall(Frame frame) {
+        return frame.kind() == Frame.Kind.STATUS && statusRequest(frame).getBrief();
+    }
+
+    static ClientWire.StatusRequest statusRequest(Frame frame) {
+        try {
+            return Protobuf.decode(ClientWire.StatusRequest.parser(), frame.header());
+        } catch (MalformedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private void answerRollCall(Arrived what) {
+        rollCalls.add(what);
+        ClientWire.StatusReply view = views.get(what.node());
+        if (view != null) {
+            long id = statusRequest(what.frame).getId();
+            what.wire.say(Frame.of(Frame.Kind.STATUS_REPLY, 0, Protobuf.encode(view.toBuilder().setId(id)), Bytes.EMPTY));
+        }
+    }
+
+    /** Another node leads, and says so in the next roll call. */
+    void replace(int leader) {
+        name(leader % 3 + 1, 2, leader % 3 + 1);
+    }
+
+    /** From now on {@code members} answer a roll call. */
+    void name(int leader, long term, int... members) {
+        for (int member : members) {
+            views.put(member, ClientWire.StatusReply.newBuilder().setLeader(leader).setTerm(term).build());
         }
     }
 

@@ -69,7 +69,8 @@ class OutcomeTest {
         CompletableFuture<Outcome> a = submit(session, "a");
         world.settle();
         FakeNodes.Arrived first = nodes.next();
-        world.runtime.run(Duration.ofMillis(2_200));
+        nodes.replace(first.node());
+        world.runtime.run(Duration.ofMillis(600));
         FakeNodes.Arrived second = nodes.next();
         assertThat(second.node()).isNotEqualTo(first.node());
         nodes.execute(first);
@@ -250,7 +251,9 @@ class OutcomeTest {
         submit(session, "a");
         world.settle();
         FakeNodes.Arrived slow = nodes.next();
-        world.runtime.run(Duration.ofMillis(2_200));
+        nodes.replace(slow.node());
+        world.runtime.run(Duration.ofMillis(600));
+        nodes.views.clear();
         CompletableFuture<Outcome> b = session.submit(Bytes.utf8("b"), Duration.ofSeconds(5));
         // After BUSY the commands are bundled anew.
         nodes.refuse(nodes.next(), "BUSY", 0, true);

@@ -198,7 +198,8 @@ class PipelineTest {
         CompletableFuture<Outcome> a = session.submit(Bytes.utf8("a"), Duration.ofSeconds(30));
         world.settle();
         FakeNodes.Arrived unanswered = nodes.next();
-        world.runtime.run(Duration.ofMillis(2_200));
+        nodes.replace(unanswered.node());
+        world.runtime.run(Duration.ofMillis(600));
         FakeNodes.Arrived again = nodes.next();
         assertThat(again.node()).isNotEqualTo(unanswered.node());
         assertThat(again.bundle().firstNumber())

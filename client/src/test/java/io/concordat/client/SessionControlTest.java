@@ -23,7 +23,8 @@ class SessionControlTest {
         CompletableFuture<ClientSession> opened = world.client.openSession(ClientFixture.TTL, Duration.ofSeconds(20));
         world.settle();
         FakeNodes.Arrived first = nodes.next();
-        world.runtime.run(Duration.ofMillis(2_200));
+        nodes.replace(first.node());
+        world.runtime.run(Duration.ofMillis(600));
         FakeNodes.Arrived second = nodes.next();
         assertThat(second.node()).isNotEqualTo(first.node());
         assertThat(second.bundle().session()).isEqualTo(first.bundle().session());

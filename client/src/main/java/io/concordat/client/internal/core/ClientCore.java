@@ -28,6 +28,7 @@ import io.concordat.client.internal.reads.IdempotentRequests;
 import io.concordat.client.internal.reads.ReplicaReads;
 import io.concordat.client.internal.reads.UnorderedReads;
 import io.concordat.client.internal.routing.EpochFollower;
+import io.concordat.client.internal.routing.RollCall;
 import io.concordat.client.internal.routing.Router;
 import io.concordat.client.internal.routing.Routing;
 import io.concordat.client.internal.session.LimitsRefresh;
@@ -99,7 +100,7 @@ public final class ClientCore {
         Backoff pauses = new Backoff(setup.timeouts().firstBackoff(), context.random);
         this.follower =
                 known == null ? null : new EpochFollower(known, new AskedNodes(), context.loop, context.clock, pauses);
-        this.router = new Router(context, connections, follower, wakeUp);
+        this.router = new Router(context, connections, new Outstanding(), wakeUp, this::follow);
         this.refresh = new LimitsRefresh(context, follower);
         this.sessions = new SessionTable(context, router, refresh);
         this.calls = new IdempotentRequests(context, router, connections);
@@ -316,6 +317,7 @@ public final class ClientCore {
             endAll(code, why);
             connections.all().forEach(connection -> connection.drop("CONNECTION_LOST", "closed"));
             wakeUp.cancel();
+            router.rollCall.stop();
             context.setup.dialer().close();
         }
     }
@@ -374,6 +376,35 @@ public final class ClientCore {
     }
 
     // The rest runs on the loop.
+
+    private final class Outstanding implements RollCall.Client {
+        @Override
+        public List<Integer> members() {
+            return allMembers();
+        }
+
+        @Override
+        public boolean awaitsAnswer() {
+            return calls.awaitsAnswer() || sessions.all().stream().anyMatch(SessionCore::awaitsAnswer);
+        }
+
+        @Override
+        public boolean awaitsEvent() {
+            return sessions.all().stream().anyMatch(SessionCore::awaitsEvent);
+        }
+
+        @Override
+        public CompletableFuture<StatusReply> whoLeads(int node, boolean wakes) {
+            return askOnce(node, id -> Messages.whoLeads(context.setup.group(), id, wakes))
+                    .thenApply(answer -> ((Answer.StatusAnswer) answer).status());
+        }
+    }
+
+    private void follow(int leader) {
+        sessions.all().forEach(session -> session.follow(leader));
+        calls.follow(leader);
+        pump();
+    }
 
     private void pump() {
         if (!context.isClosed()) {
@@ -541,6 +572,7 @@ public final class ClientCore {
         } else if (!routing.isUnordered(answer)) {
             routing.received(connection, answer, this::isAwaited, this::accepted);
         } else if (reads.answered(connection.node(), (Answer.QueryAnswer) answer)) {
+            router.rollCall.answered();
             served();
         }
     }
@@ -554,11 +586,8 @@ public final class ClientCore {
     }
 
     private void served() {
-        if (follower != null) {
-            follower.served();
-            if (reachedEpoch != epoch) {
-                reachedEpoch = epoch;
-            }
+        if (reachedEpoch != epoch) {
+            reachedEpoch = epoch;
         }
     }
 
@@ -566,6 +595,9 @@ public final class ClientCore {
         context.answeredAt(answer.position());
         Answer.Failure refusal = answer.refusal();
         if (!(answer instanceof Answer.OwnStatement) && (refusal == null || refusal.isBusy())) {
+            if (router.sendsTo(connection)) {
+                router.rollCall.answered();
+            }
             served();
         }
         if (answer instanceof Answer.Named named) {

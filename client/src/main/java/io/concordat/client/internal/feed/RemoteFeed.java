@@ -10,6 +10,7 @@ import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.RequestFailures;
 import io.concordat.client.internal.link.WakeUp;
+import io.concordat.client.internal.routing.RollCall;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.error.ErrorCode;
 import io.concordat.feed.internal.FeedPiece;
@@ -45,6 +46,7 @@ public final class RemoteFeed {
     private int quorum;
 
     private long refusedSince = NOT_REFUSED;
+    private long unservedSince = Long.MAX_VALUE;
 
     private RemoteFeed(ClientCore client, String group, int preferred, long afterIndex, Changes.Listener listener) {
         this.client = client;
@@ -163,9 +165,10 @@ public final class RemoteFeed {
                 delivery.end(refusal(refusing));
             }
         }
-        if (!served && client.followsEpochs()) {
+        unservedSince = served ? Long.MAX_VALUE : Math.min(unservedSince, context.now());
+        if (unservedSince <= context.now() - RollCall.SILENCE_NANOS && client.followsEpochs()) {
             // All voters that this client knows may have been replaced.
-            client.follower().waiting();
+            client.router.rollCall.callOnce();
         }
     }
 

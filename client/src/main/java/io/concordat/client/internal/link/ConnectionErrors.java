@@ -29,7 +29,11 @@ public final class ConnectionErrors {
     private int tolerated;
     private final SortedMap<Integer, Failure> last = new TreeMap<>();
 
+    private @Nullable SilentLeader silentLeader;
+
     private record Failure(ErrorCode code, String message, long at) {}
+
+    private record SilentLeader(int node, List<Integer> namedBy, long at) {}
 
     /** {@code known} is null for a client that stays in epoch 0. */
     ConnectionErrors(ClientSetup setup, @Nullable KnownEpochs known) {
@@ -82,6 +86,16 @@ public final class ConnectionErrors {
         }
     }
 
+    /** The members {@code namedBy} have just said that {@code leader} leads, and it has not answered itself. */
+    public void leaderIsSilent(int leader, List<Integer> namedBy) {
+        silentLeader = new SilentLeader(leader, namedBy, clock.monotonicNanos());
+    }
+
+    /** The leader answers this client, or there is none. */
+    public void leaderAnswers() {
+        silentLeader = null;
+    }
+
     /** Whether a correct node has refused a connection because of a limit. */
     public boolean busy() {
         return recent().values().stream()
@@ -101,11 +115,34 @@ public final class ConnectionErrors {
     /** {@code message}, followed by the last error of each node. */
     public String explain(String message) {
         StringBuilder text = new StringBuilder(message);
-        recent().forEach((node, failure) -> text.append("; node ")
-                .append(MemberNames.shown(known == null ? null : known.history(), node))
-                .append(": ")
-                .append(failure.message));
-        return withAdvice(text.toString());
+        SilentLeader leader = leaderOutOfReach();
+        if (leader != null) {
+            text.append("; this client cannot reach the leader, node ")
+                    .append(shown(leader.node))
+                    .append(leader.namedBy.size() == 1 ? ", which is named by node " : ", which is named by nodes ")
+                    .append(leader.namedBy.stream().map(this::shown).collect(Collectors.joining(", ")));
+        }
+        recent().forEach((node, failure) -> text.append("; node ").append(shown(node)).append(": ").append(failure.message));
+        return leader == null
+                ? withAdvice(text.toString())
+                : Advice.with(
+                        text.toString(),
+                        "Followers do not forward requests. Check the network between this client and the leader's client"
+                                + " port, or transfer the leadership.");
+    }
+
+    /** Null also if the leader has refused the connection with a reason, which says more. */
+    private @Nullable SilentLeader leaderOutOfReach() {
+        SilentLeader leader = silentLeader;
+        if (leader == null || clock.monotonicNanos() - leader.at > RECENT_NANOS) {
+            return null;
+        }
+        Failure failure = recent().get(leader.node);
+        return failure == null || failure.code == ErrorCode.CONNECTION_LOST ? leader : null;
+    }
+
+    private String shown(int node) {
+        return MemberNames.shown(known == null ? null : known.history(), node);
     }
 
     public String withAdvice(String message) {

@@ -100,6 +100,13 @@ public final class Messages {
         return frame(Frame.Kind.STATUS, group, header.setAtIndex(atIndex).setWaitMillis(waitMillis), Bytes.EMPTY);
     }
 
+    /** A node of release 0.4 or older ignores both flags. It sends its whole status, without a state hash. */
+    public static Frame whoLeads(int group, long id, boolean wakes) {
+        ClientWire.StatusRequest.Builder header =
+                ClientWire.StatusRequest.newBuilder().setId(id).setAtIndex(Long.MAX_VALUE);
+        return frame(Frame.Kind.STATUS, group, header.setBrief(true).setWakes(wakes), Bytes.EMPTY);
+    }
+
     /** The outcome of a query from its answer or failure. */
     public static Outcome outcome(@Nullable Answer answer, @Nullable Throwable failure) {
         if (failure instanceof ClientException e) {

@@ -13,7 +13,6 @@ import io.concordat.client.internal.link.WakeUp;
 import io.concordat.client.internal.routing.Router;
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.Frame;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -173,6 +172,24 @@ public final class IdempotentRequests {
         }
     }
 
+    public boolean awaitsAnswer() {
+        long now = context.now();
+        return calls.values().stream().anyMatch(call -> call.node == 0 && call.pausedUntil <= now);
+    }
+
+    /**
+     * The next {@link #pump} sends to {@code leader} what waits at other nodes. An administrator's request waits for
+     * its attempt to end, because it may be the very transfer that has made this leader.
+     */
+    public void follow(int leader) {
+        for (Call call : calls.values()) {
+            boolean elsewhere = call.node == 0 && call.asked != null && call.asked.node() != leader;
+            if (elsewhere && call.frame.kind() != Frame.Kind.ADMIN) {
+                call.asked = null;
+            }
+        }
+    }
+
     public void pump() {
         windows.clear();
         for (Call call : calls.values()) {
@@ -243,7 +260,10 @@ public final class IdempotentRequests {
             if (!failure.none() && retry(call, from, failure)) {
                 return;
             }
-            router.finder.leads(from.node());
+            if (call.node == 0 && call.asked == from) {
+                router.finder.leads(from.node());
+                router.rollCall.answered();
+            }
         }
         remove(id);
         finish(call, () -> call.future.complete(answer));
@@ -316,7 +336,6 @@ public final class IdempotentRequests {
 
     private void tick() {
         long now = context.now();
-        List<Integer> unresponsive = new ArrayList<>();
         for (Iterator<Call> all = calls.values().iterator(); all.hasNext(); ) {
             Call call = all.next();
             GroupConnection asked = call.asked;
@@ -325,10 +344,8 @@ public final class IdempotentRequests {
                 timedOut(call);
             } else if (call.node == 0 && asked != null && call.giveUpAt <= now) {
                 call.asked = null;
-                unresponsive.add(asked.node());
             }
         }
-        unresponsive.stream().distinct().forEach(node -> router.finder.unreachable(node, now));
         pump();
         for (Call call : calls.values()) {
             boolean paused = call.asked == null && call.pausedUntil > now;

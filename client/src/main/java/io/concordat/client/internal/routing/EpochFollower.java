@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * Confined to the client's loop.
  */
 public final class EpochFollower {
-    /** After so long without a result, the voters may have been replaced. */
-    private static final long SILENCE_NANOS = 500_000_000;
-
     private static final long LONGEST_PAUSE_NANOS = 1_000_000_000;
     /** A correct node may name an epoch shortly before it can prove it. Later attempts need a new claim. */
     private static final int ATTEMPTS_PER_CLAIM = 8;
@@ -39,7 +36,6 @@ public final class EpochFollower {
     private final Clock clock;
     private final Backoff backoff;
     private final SortedMap<Integer, Source> sources = new TreeMap<>();
-    private long searchAt = Long.MAX_VALUE;
 
     /** The futures complete on the loop, and within one attempt. */
     public interface Nodes {
@@ -84,24 +80,6 @@ public final class EpochFollower {
     private boolean lacks(long epoch) {
         EpochHistory history = known.history();
         return epoch > history.epoch() || (epoch > 0 && epoch == history.epoch() && history.configuration() == null);
-    }
-
-    /** A request waits for the group. */
-    public void waiting() {
-        long now = clock.monotonicNanos();
-        if (searchAt == Long.MAX_VALUE) {
-            searchAt = now + SILENCE_NANOS;
-        } else if (now >= searchAt) {
-            searchAt = now + LONGEST_PAUSE_NANOS;
-            for (ClusterMember member : known.history().roster().members()) {
-                CompletableFuture<StatusReply> unused = refresh(member.node());
-            }
-        }
-    }
-
-    /** The voters of the known epoch have answered. */
-    public void served() {
-        searchAt = Long.MAX_VALUE;
     }
 
     /**

@@ -8,22 +8,30 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 
 /**
  * Tracks which node probably leads, for all sessions of a client. The first hint of a node is followed at once.
- * Without hints the nodes are tried in turn, with growing pauses. A node that did not answer is skipped for a
- * while, because followers name a crashed leader until their election timeout. Confined to the client's loop.
+ * Without hints the nodes are tried in turn, with growing pauses. A node whose connection has failed is skipped for a
+ * while, because followers name a crashed leader until their election timeout. A node that is merely silent is left to
+ * the {@link RollCall}. Confined to the client's loop.
  */
 public final class LeaderFinder {
     private List<Integer> nodes;
     private final ClientSetup.Timeouts timeouts;
     private final Backoff backoff;
     private final SortedMap<Integer, Long> suspectedUntil = new TreeMap<>();
+    private final IntConsumer found;
     private int candidate;
+    /** Whether the candidate has answered as the leader since it was chosen. */
+    private boolean confirmed;
+
     private int failures;
     private long readyAt = Long.MIN_VALUE;
 
-    LeaderFinder(List<Integer> nodes, ClientSetup.Timeouts timeouts, RandomSource random) {
+    /** @param found takes each leader that is confirmed after a search */
+    LeaderFinder(List<Integer> nodes, ClientSetup.Timeouts timeouts, RandomSource random, IntConsumer found) {
+        this.found = found;
         this.nodes = nodes;
         this.timeouts = timeouts;
         this.backoff = new Backoff(timeouts.firstBackoff(), random);
@@ -37,6 +45,7 @@ public final class LeaderFinder {
      */
     void restart(List<Integer> voters, Set<Integer> ready, long now) {
         nodes = voters;
+        confirmed = false;
         failures = 0;
         readyAt = Long.MIN_VALUE;
         suspectedUntil.clear();
@@ -60,10 +69,15 @@ public final class LeaderFinder {
 
     /** {@code node} has answered as only a leader can. */
     public void leads(int node) {
+        boolean known = confirmed && candidate == node;
+        confirmed = true;
         candidate = node;
         failures = 0;
         readyAt = Long.MIN_VALUE;
         suspectedUntil.remove(node);
+        if (!known) {
+            found.accept(node);
+        }
     }
 
     /** {@code node} does not lead and names {@code hint}, 0 for none. Ignored once another node is tried. */
@@ -72,6 +86,7 @@ public final class LeaderFinder {
             return;
         }
         failures++;
+        confirmed = false;
         boolean useful = hint != node && nodes.contains(hint) && !suspected(hint, now);
         candidate = useful ? hint : after(node, now);
         // Only the first hint is followed without a pause: two nodes that name each other must not cause a busy
@@ -79,15 +94,16 @@ public final class LeaderFinder {
         readyAt = useful && failures == 1 ? Long.MIN_VALUE : now + backoff.delay(failures, timeouts.longestBackoff());
     }
 
-    /** {@code node} could not be reached, or did not answer in time. */
+    /** {@code node} could not be reached. */
     public void unreachable(int node, long now) {
         unreachable(node, now, timeouts.longestBackoff());
     }
 
     public void unreachable(int node, long now, long longestPause) {
         suspectedUntil.put(node, now + timeouts.suspicion());
-        if (node == candidate || node == GroupConnection.ALL_MEMBERS) {
+        if (node == candidate) {
             failures++;
+            confirmed = false;
             candidate = after(node, now);
             readyAt = now + backoff.delay(failures, longestPause);
         }

@@ -28,7 +28,7 @@ final class LeaderRouting implements Routing {
         return connections.to(finder.candidate());
     }
 
-    /** A session that awaits events finds the next leader with a request of its own. */
+    /** A session that awaits events needs only the leader, which the {@link RollCall} checks. */
     @Override
     public void keepConnected() {}
 

@@ -5,6 +5,7 @@ import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.NodeConnections;
 import io.concordat.client.internal.link.WakeUp;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,21 +16,40 @@ public final class Router {
     /** Outlasts the epochs. Under PBFT it only supplies the pauses after failures. */
     public final LeaderFinder finder;
 
+    public final RollCall rollCall;
+
     private final ClientContext context;
     private final NodeConnections connections;
-    private final @Nullable EpochFollower follower;
     private final WakeUp pump;
     private Routing routing;
     private boolean holds;
 
-    /** @param pump makes the client send what waits */
-    public Router(ClientContext context, NodeConnections connections, @Nullable EpochFollower follower, WakeUp pump) {
+    /**
+     * @param pump makes the client send what waits
+     * @param follow takes the work that waits at other nodes to this new leader
+     */
+    public Router(
+            ClientContext context, NodeConnections connections, RollCall.Client client, WakeUp pump, IntConsumer follow) {
         this.context = context;
         this.connections = connections;
-        this.follower = follower;
         this.pump = pump;
-        this.finder = new LeaderFinder(context.setup.nodes(), context.setup.timeouts(), context.random.split());
+        this.finder = new LeaderFinder(context.setup.nodes(), context.setup.timeouts(), context.random.split(), leader -> later(follow, leader));
+        this.rollCall = new RollCall(context, finder, client);
         this.routing = ofPresentEpoch();
+    }
+
+    /** A session finds the leader in the middle of handling an answer, and must finish that first. */
+    private void later(IntConsumer follow, int leader) {
+        context.loop.execute(() -> {
+            if (routing.onlyLeaderAnswers() && finder.candidate() == leader) {
+                follow.accept(leader);
+            }
+        });
+    }
+
+    /** Whether an answer over {@code connection} shows that requests go to the right place. */
+    public boolean sendsTo(GroupConnection connection) {
+        return connection.node() == GroupConnection.ALL_MEMBERS || connection.node() == finder.candidate();
     }
 
     private Routing ofPresentEpoch() {
@@ -59,9 +79,7 @@ public final class Router {
         if (holds) {
             return null;
         }
-        if (follower != null) {
-            follower.waiting();
-        }
+        rollCall.requested();
         if (context.now() < finder.readyAt()) {
             pump.by(finder.readyAt());
             return null;

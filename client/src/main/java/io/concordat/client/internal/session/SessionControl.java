@@ -6,7 +6,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.GroupConnection;
-import io.concordat.client.internal.routing.LeaderFinder;
 import io.concordat.client.internal.session.SessionState.Event;
 import io.concordat.error.ErrorCode;
 import java.util.Objects;
@@ -24,7 +23,6 @@ final class SessionControl {
     private static final int IDLE_BYTES = 8 << 10;
 
     private final ClientContext context;
-    private final LeaderFinder finder;
     /** What the next OPEN asks for. Once the session is open: what the group has granted, or less. */
     volatile long timeToLive;
 
@@ -51,9 +49,8 @@ final class SessionControl {
     private long unacknowledgedBytes;
     private long acknowledgeAt = Long.MAX_VALUE;
 
-    SessionControl(ClientContext context, LeaderFinder finder, long timeToLive, long openBy) {
+    SessionControl(ClientContext context, long timeToLive, long openBy) {
         this.context = context;
-        this.finder = finder;
         this.timeToLive = timeToLive;
         this.openBy = openBy;
     }
@@ -175,6 +172,17 @@ final class SessionControl {
         return underWay == null && (state().awaitsGrant() || keepAliveDue || closeBy != Long.MAX_VALUE);
     }
 
+    boolean awaitsAnswer() {
+        return underWay != null || waiting();
+    }
+
+    /** A request in flight at another node is due again. */
+    void follow(int leader) {
+        if (asked != null && asked.node() != leader) {
+            nothingUnderWay();
+        }
+    }
+
     void keepAliveNow() {
         keepAliveDue = state().isRegistered();
     }
@@ -239,10 +247,8 @@ final class SessionControl {
     }
 
     void tick(long now) {
-        GroupConnection silent = asked;
-        if (giveUpAt <= now && silent != null) {
+        if (giveUpAt <= now) {
             nothingUnderWay();
-            finder.unreachable(silent.node(), now);
         }
         if (acknowledgeAt <= now) {
             acknowledged();

@@ -8,6 +8,7 @@ import io.concordat.change.internal.CommandLimits;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.Waiting;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.FlowControl;
 import io.concordat.client.internal.link.GroupConnection;
@@ -59,6 +60,7 @@ public final class SessionCore {
     private final SessionTable table;
     private final Use use;
     private final EventInbox events;
+    private final Waiting waiting;
     private final Submissions submissions = new Submissions();
     private final Delivery delivery;
     private final AtomicLong held = new AtomicLong();
@@ -81,6 +83,9 @@ public final class SessionCore {
     private final Runnable turn = this::pump;
 
     private long bytesInFlight;
+    /** The node that has got the last request, and so sends the events. */
+    private int lastNode;
+
     private boolean goBack;
     private boolean checksLimits;
     private int failures;
@@ -105,13 +110,14 @@ public final class SessionCore {
         this.use = terms.use();
         SessionReceiver receiver = terms.receiver();
         this.awaitsEvents = !receiver.equals(SessionReceiver.NONE);
+        this.waiting = receiver.waiting();
         this.events = new EventInbox(receiver.event(), receiver.lost(), context::deliver);
         this.delivery = new Delivery(context.loop, context::deliver, submissions, this::pump);
         this.window = new CommandWindow(context.setup.limits(), held);
         this.flow = context.flow;
         this.backoff = new SessionBackoff(context);
         this.wakeUp = new WakeUp(context.loop, context.clock, this::tick);
-        this.control = new SessionControl(context, router.finder, terms.timeToLive(), terms.openBy());
+        this.control = new SessionControl(context, terms.timeToLive(), terms.openBy());
     }
 
     public Bytes id() {
@@ -227,6 +233,7 @@ public final class SessionCore {
 
     /** The session may not have identified itself since a change of the leader or of a connection. Any thread. */
     void beginAwaitingEvents() {
+        context.loop.execute(router.rollCall::watch);
         if (!awaitsEvents) {
             awaitsEvents = true;
             context.loop.execute(() -> {
@@ -368,6 +375,7 @@ public final class SessionCore {
             boolean optional = due.kind() == Bundle.Kind.CLOSE && control.closeIsOptional;
             leader.send(optional ? Messages.optionalClose(context.setup.group(), due) : frame(due, giveUpAt()));
             control.sent(leader, due.kind());
+            lastNode = leader.node();
         }
         while (commands && pipeline.hasRoom(inFlight.size(), context.now()) && flow.admits(turn)) {
             CommandWindow.Sending next = window.nextSending();
@@ -380,6 +388,7 @@ public final class SessionCore {
             long giveUpAt =
                     context.now() + attemptOfBundles() + router.routing().patience(bytesInFlight);
             inFlight.add(new SentBundle(leader, bundle, context.now(), giveUpAt, false));
+            lastNode = leader.node();
             flow.sent(bytes);
             pipeline.sent(context.now());
             leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt)), id(), next.first());
@@ -603,6 +612,28 @@ public final class SessionCore {
         pump();
     }
 
+    public boolean awaitsAnswer() {
+        return !inFlight.isEmpty() || (backoff.isOver() && (window.hasUnsent() || control.awaitsAnswer()));
+    }
+
+    public boolean awaitsEvent() {
+        return waiting.waits();
+    }
+
+    /** The next {@link #pump} sends to {@code leader} what waits at other nodes. Those may still answer. */
+    public void follow(int leader) {
+        for (SentBundle sent : List.copyOf(inFlight)) {
+            if (sent.connection().node() != leader) {
+                giveUp(sent);
+                overdue.add(sent);
+            }
+        }
+        control.follow(leader);
+        if (lastNode != leader) {
+            identify();
+        }
+    }
+
     /**
      * Nodes send events and late results over the connection that the session has used last in their epoch. One that
      * awaits neither waits for its next command, or all idle sessions would load the group together.
@@ -637,11 +668,9 @@ public final class SessionCore {
             if (sent.giveUpAt() <= now) {
                 giveUp(sent);
                 overdue.add(sent);
-                if (sent.begun()) {
-                    continue;
+                if (!sent.begun()) {
+                    backoff.unanswered();
                 }
-                router.finder.unreachable(sent.connection().node(), now);
-                backoff.unanswered();
             }
         }
         control.tick(now);

@@ -54,7 +54,7 @@ public final class SharedSession {
         if (current == null || !current.usable()) {
             current = table.start(
                     timeToLive.get(),
-                    new SessionReceiver((number, event) -> event(event), code -> lost()),
+                    new SessionReceiver((number, event) -> event(event), code -> lost(), () -> !receivers.isEmpty()),
                     SessionCore.Use.ON_DEMAND);
             current.awaitsEvents = !receivers.isEmpty();
             session = current;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class LeaderFinderTest {
     private final LeaderFinder finder =
-            new LeaderFinder(List.of(1, 2, 3), ClientSetup.Timeouts.DEFAULTS, new SeededRandom(3));
+            new LeaderFinder(List.of(1, 2, 3), ClientSetup.Timeouts.DEFAULTS, new SeededRandom(3), leader -> {});
 
     @Test
     void hintsToAnUnresponsiveNodeAreIgnoredForAWhile() {

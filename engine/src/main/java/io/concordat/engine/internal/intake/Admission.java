@@ -150,6 +150,9 @@ public final class Admission {
 
     /** Each open request counts as a large frame, so that a connection with {@link #OPEN_STATUS} is not read. */
     private void status(ClientConnection client, ClientWire.StatusRequest request) {
+        if (request.getWakes() && !owner.role().role().leads()) {
+            owner.missed();
+        }
         Connection connection = connections.computeIfAbsent(client, this::open);
         int weight = limits.clientFrameBytes() / (OPEN_STATUS / 2);
         connection.lane.submit(

@@ -61,6 +61,11 @@ final class StatusReporter {
      * only if its index is reached already.
      */
     void requested(ClientConnection from, StatusRequest request, Runnable answered) {
+        if (request.getBrief()) {
+            answered.run();
+            send(from, brief(status.get()).setId(request.getId()));
+            return;
+        }
         boolean withoutHash = request.getAtIndex() == Long.MAX_VALUE && request.getWaitMillis() == 0;
         if (withoutHash || context.conditions().holds(Condition.MACHINE_BLOCKED)) {
             // There will be no state hash, so the answer need not wait for the state machine.
@@ -112,6 +117,10 @@ final class StatusReporter {
         if (hashed != null) {
             reply.setStateHash(ClientFrames.wrap(hashed.root().bytes())).setStateIndex(hashed.index());
         }
+        send(to, reply);
+    }
+
+    private void send(ClientConnection to, StatusReply.Builder reply) {
         to.send(new Frame(Frame.Kind.STATUS_REPLY, context.groupId(), ClientFrames.bytes(reply.build()), List.of()));
     }
 
