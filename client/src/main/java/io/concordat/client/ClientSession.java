@@ -66,7 +66,9 @@ public final class ClientSession {
 
     static SessionReceiver receiver(Listener listener) {
         Waiting waiting = listener instanceof Waiting atTimes ? atTimes : () -> true;
-        return listener == Listener.NONE ? SessionReceiver.NONE : new SessionReceiver(listener::event, listener::lost, waiting);
+        return listener == Listener.NONE
+                ? SessionReceiver.NONE
+                : new SessionReceiver(listener::event, listener::lost, waiting);
     }
 
     /** Receives a session's events. Called on the callbacks executor, one call at a time, in order. */

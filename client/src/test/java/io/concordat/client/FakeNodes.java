@@ -110,7 +110,9 @@ final class FakeNodes implements ClientDialer {
     private void took(Arrived what) {
         if (isRollCall(what.frame)) {
             answerRollCall(what);
-        } else if (opens && what.frame.kind() == Frame.Kind.BUNDLE && what.bundle().kind() != Bundle.Kind.COMMANDS) {
+        } else if (opens
+                && what.frame.kind() == Frame.Kind.BUNDLE
+                && what.bundle().kind() != Bundle.Kind.COMMANDS) {
             accept(what);
         } else {
             arrived.add(what);
@@ -134,7 +136,8 @@ final class FakeNodes implements ClientDialer {
         ClientWire.StatusReply view = views.get(what.node());
         if (view != null) {
             long id = statusRequest(what.frame).getId();
-            what.wire.say(Frame.of(Frame.Kind.STATUS_REPLY, 0, Protobuf.encode(view.toBuilder().setId(id)), Bytes.EMPTY));
+            what.wire.say(Frame.of(
+                    Frame.Kind.STATUS_REPLY, 0, Protobuf.encode(view.toBuilder().setId(id)), Bytes.EMPTY));
         }
     }
 
@@ -146,7 +149,12 @@ final class FakeNodes implements ClientDialer {
     /** From now on {@code members} answer a roll call. */
     void name(int leader, long term, int... members) {
         for (int member : members) {
-            views.put(member, ClientWire.StatusReply.newBuilder().setLeader(leader).setTerm(term).build());
+            views.put(
+                    member,
+                    ClientWire.StatusReply.newBuilder()
+                            .setLeader(leader)
+                            .setTerm(term)
+                            .build());
         }
     }
 

@@ -59,7 +59,9 @@ class RollCallTest {
     void oneRoundServesAllSessionsAndReads() {
         List<ClientSession> sessions =
                 IntStream.range(0, 20).mapToObj(i -> world.openSession()).toList();
-        sessions.forEach(session -> submit(session, "a"));
+        for (ClientSession session : sessions) {
+            CompletableFuture<?> unusedOutcome = submit(session, "a");
+        }
         CompletableFuture<?> unused = world.client.query(Bytes.EMPTY, LONG);
         world.settle();
         int old = nodes.next().node();
@@ -69,13 +71,14 @@ class RollCallTest {
         world.runtime.run(Duration.ofMillis(550));
 
         assertThat(nodes.rollCalls).extracting(FakeNodes.Arrived::node).containsExactlyInAnyOrder(1, 2, 3);
-        assertThat(nodes.rollCalls).allMatch(call -> FakeNodes.statusRequest(call.frame()).getWakes());
+        assertThat(nodes.rollCalls)
+                .allMatch(call -> FakeNodes.statusRequest(call.frame()).getWakes());
         assertThat(nodes.arrived).hasSize(21).allMatch(again -> again.node() == old % 3 + 1);
     }
 
     @Test
     void aSlowLeaderKeepsItsWorkAndIsAskedRarely() {
-        submit(world.openSession(), "a");
+        CompletableFuture<?> unused = submit(world.openSession(), "a");
         world.settle();
         int leader = nodes.next().node();
         nodes.name(leader, 1, 1, 2, 3);
@@ -90,7 +93,7 @@ class RollCallTest {
 
     @Test
     void aDeposedLeaderThatStillAnswersLosesToTheLaterTerm() {
-        submit(world.openSession(), "a");
+        CompletableFuture<?> unused = submit(world.openSession(), "a");
         world.settle();
         int old = nodes.next().node();
         nodes.name(old, 1, 1, 2, 3);
@@ -111,7 +114,7 @@ class RollCallTest {
             world.runtime.run(Duration.ofMillis(200));
         }
         nodes.arrived.clear();
-        submit(session, "a");
+        CompletableFuture<?> unused = submit(session, "a");
         world.settle();
         assertThat(nodes.next().node()).isEqualTo(old % 3 + 1);
     }

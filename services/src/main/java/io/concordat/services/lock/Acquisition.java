@@ -3,6 +3,7 @@ package io.concordat.services.lock;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.services.internal.NameLimit;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockEvent;
@@ -11,25 +12,33 @@ import io.concordat.services.lock.LockMessages.LockOwner;
 import io.concordat.services.lock.LockMessages.LockReply;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * One attempt to acquire a lock. An attempt that is cancelled, or whose outcome is unknown, is undone. Its future is
- * completed by timers and by the session's events, so users must not see it. Thread-safe.
+ * One attempt to acquire a lock. An attempt that is cancelled, or whose outcome is unknown, is undone. One that misses
+ * its turn, as in a failover, queues again. Its future is completed by timers and by the session's events, so users
+ * must not see it. Thread-safe.
  */
 final class Acquisition {
+    private static final Logger LOG = Logs.of(Acquisition.class);
+
     /** The time that a running cluster gets for its answer. Without it, a short timeout would miss a free lock. */
     private static final long ANSWER_NANOS = 750_000_000;
 
     private final LockSession session;
     private final LockRequest request;
     private final LockOwner owner;
-    private final long number;
     private final long began;
     /** Nanoseconds from {@link #began}, or FOR_EVER. */
     private final long wait;
 
     private final CompletableFuture<HeldLock> result = new CompletableFuture<>();
     private volatile boolean refused;
+    /** Each place in the queue has its own, so that undoing one leaves the next alone. */
+    private volatile long number;
+
+    private volatile boolean missedTurn;
 
     /** {@code began}: when the caller has asked, by the session's clock. */
     Acquisition(LockSession session, LockRequest request, LockOwner owner, long began) {
@@ -37,7 +46,6 @@ final class Acquisition {
         this.request = request;
         this.owner = owner;
         this.began = began;
-        this.number = session.nextAcquisition();
         Duration timeout = request.timeout();
         this.wait = timeout == null ? LockCommand.FOR_EVER : Math.min(Durations.nanos(timeout), LockCommand.LONGEST);
     }
@@ -49,9 +57,15 @@ final class Acquisition {
 
     /** Cancelling the result leaves the queue. */
     CompletableFuture<HeldLock> start() {
+        session.waitsFor(result);
+        ask(timeToAnswer());
+        return result;
+    }
+
+    private void ask(Duration timeout) {
+        number = session.nextAcquisition();
         LockCommand command = new LockCommand.Acquire(
                 request.key(), owner, request.need(), session.askedTtl().toNanos(), wait, number);
-        Duration timeout = timeToAnswer();
         CompletableFuture<LockReply> sent = session.send(command, timeout, wait > 0 ? left(wait) : timeout);
         CompletableFuture<?> unused = sent.whenComplete((reply, failure) -> {
             if (failure == null) {
@@ -60,7 +74,31 @@ final class Acquisition {
                 unanswered(Futures.cause(failure));
             }
         });
-        return Futures.cancelling(sent, result);
+        CompletableFuture<?> unusedResult = Futures.cancelling(sent, result);
+    }
+
+    /** For the commands after the first. A cluster that has taken the request once is given the whole wait. */
+    private Duration restOfWait() {
+        return wait == LockCommand.FOR_EVER ? Durations.LONGEST : timeToAnswer();
+    }
+
+    /** Returns false if the caller's time is too short for that. */
+    private boolean queueAgain() {
+        if (result.isDone() || (wait != LockCommand.FOR_EVER && left(wait).toNanos() < ANSWER_NANOS)) {
+            return false;
+        }
+        if (!missedTurn) {
+            missedTurn = true;
+            ask(restOfWait());
+            return true;
+        }
+        LOG.warn(
+                "The lease of the lock {} has again ended before this client could use it. It queues again. If that"
+                        + " repeats, choose a longer lease than {}.",
+                request.name(),
+                session.options().ttl());
+        Futures.whenDone(result, session.after(session.options().retryDelay(), () -> ask(restOfWait()))::cancel);
+        return true;
     }
 
     private Duration timeToAnswer() {
@@ -76,7 +114,7 @@ final class Acquisition {
 
     private void unanswered(Throwable failure) {
         if (failure instanceof LockFailedException e && e.code().outcome() == ErrorCode.Outcome.REFUSED) {
-            refused = e.code() == ErrorCode.SESSION_UNKNOWN;
+            refused = !missedTurn && e.code() == ErrorCode.SESSION_UNKNOWN;
         } else {
             session.quietly(new LockCommand.Abandon(request.key(), owner, number));
         }
@@ -91,7 +129,7 @@ final class Acquisition {
         } else if (reply instanceof LockReply.Refused no) {
             fail(no.code(), explain(no.code()));
         } else if (reply instanceof LockReply.Queued queued) {
-            queued(queued.ticket());
+            queued(queued.ticket(), queued.clusterNanos());
         } else {
             fail(ErrorCode.INTERNAL, "an acquisition was answered by " + reply);
         }
@@ -107,9 +145,9 @@ final class Acquisition {
         return names.explain(code, request.key()) + (names.allows(request.key()) ? " (" + request.name() + ")" : "");
     }
 
-    private void queued(long ticket) {
+    private void queued(long ticket, long since) {
         CompletableFuture<LockEvent> event = new CompletableFuture<>();
-        CompletableFuture<?> unused = event.thenAccept(this::received);
+        CompletableFuture<?> unused = event.thenAccept(ended -> received(ended, since));
         LockEvent early = session.await(ticket, event::complete);
         if (early != null) {
             event.complete(early);
@@ -135,36 +173,52 @@ final class Acquisition {
                 });
     }
 
-    private void received(LockEvent event) {
+    private void received(LockEvent event, long queuedSince) {
         if (event instanceof LockEvent.Granted granted) {
             granted(granted.fence(), granted.holds(), session.safe(granted.deadline()));
         } else if (event instanceof LockEvent.GaveUp gaveUp && gaveUp.why() == LockEvent.Why.OWNER_GONE) {
             sessionLost();
         } else {
-            busy();
+            boolean passedOver = wait == LockCommand.FOR_EVER || event.clusterNanos() - queuedSince < wait;
+            if (!passedOver || !queueAgain()) {
+                busy();
+            }
         }
     }
 
     private void granted(long fence, int holds, long safeUntil) {
         if (safeUntil - session.now() > session.options().ttl().toNanos() / 2) {
             take(fence, holds, safeUntil);
-            return;
+        } else {
+            confirm(fence, holds, session.options().retryCount());
         }
-        // The grant may be old, so that little of the lease is left. A renewal makes it certain.
-        Duration timeout = wait == LockCommand.FOR_EVER ? session.options().timeout() : timeToAnswer();
-        CompletableFuture<?> unused = session.send(new LockCommand.Renew(request.key(), owner, fence, 0), timeout)
+    }
+
+    /** The grant may be old, so that little of the lease is left. A renewal makes it certain. */
+    private void confirm(long fence, int holds, int retries) {
+        long sent = session.now();
+        CompletableFuture<?> unused = session.send(new LockCommand.Renew(request.key(), owner, fence, 0), restOfWait())
                 .whenComplete((reply, failure) -> {
-                    if (reply instanceof LockReply.Held held) {
-                        take(fence, holds, session.safe(held.deadline()));
-                        return;
-                    }
-                    session.quietly(new LockCommand.Release(request.key(), owner, fence, number));
-                    if (LockFailedException.isLasting(failure)) {
-                        result.completeExceptionally(Futures.cause(failure));
+                    boolean slow = session.now() - sent
+                            > session.options().renewalPeriod().toNanos();
+                    if (!(reply instanceof LockReply.Held held)) {
+                        notConfirmed(fence, failure);
+                    } else if (slow && retries > 0 && wait == LockCommand.FOR_EVER && !result.isDone()) {
+                        // The lease counts from the sending, so a renewal that has waited for a leader proves little.
+                        confirm(fence, holds, retries - 1);
                     } else {
-                        fail(ErrorCode.LOCK_LOST, request.name() + " was lost before it was taken");
+                        take(fence, holds, session.safe(held.deadline()));
                     }
                 });
+    }
+
+    private void notConfirmed(long fence, @Nullable Throwable failure) {
+        session.quietly(new LockCommand.Release(request.key(), owner, fence, number));
+        if (failure != null && LockFailedException.isLasting(failure)) {
+            result.completeExceptionally(Futures.cause(failure));
+        } else if (!queueAgain()) {
+            fail(ErrorCode.LOCK_LOST, request.name() + " was lost before it was taken");
+        }
     }
 
     private void take(long fence, int holds, long safeUntil) {

@@ -94,8 +94,9 @@ public final class LockClient implements AutoCloseable {
     }
 
     /**
-     * Waits in the queue without a limit. Throws {@link LockFailedException}: with LOCK_BUSY when interrupted, with
-     * NO_QUORUM or TIMEOUT if the cluster does not take the request within {@link LockOptions#timeout}.
+     * Waits in the queue without a limit, also through a failover. Throws {@link LockFailedException}: with LOCK_BUSY
+     * when interrupted, with NO_QUORUM or TIMEOUT if the cluster does not take the request within {@link
+     * LockOptions#timeout}.
      */
     public HeldLock acquire(String name) {
         return acquire(LockRequest.exclusive(name));

@@ -173,6 +173,10 @@ public final class LockMessages {
 
         /** Why a wait ended. The position is the code on the wire. */
         enum Why {
+            /**
+             * Also before the timeout, if the turn came while the session was silent: one of its holds had expired, and
+             * it had sent nothing since. Acquire again then.
+             */
             TIMED_OUT,
             OWNER_GONE
         }

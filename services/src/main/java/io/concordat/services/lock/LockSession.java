@@ -8,6 +8,7 @@ import io.concordat.client.ClusterClient;
 import io.concordat.client.ServiceContext;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.Waiting;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -30,7 +32,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The session of a lock client with its leases and waiting acquisitions. Thread-safe. */
-final class LockSession implements ClientSession.Listener {
+final class LockSession implements ClientSession.Listener, Waiting {
     /** Bounds {@code early}, where events of abandoned acquisitions remain. */
     private static final int MAX_EARLY = 10_000;
 
@@ -49,6 +51,7 @@ final class LockSession implements ClientSession.Listener {
     private final Map<Long, LockEvent> early = new LinkedHashMap<>();
 
     private final AtomicLong acquisitions = new AtomicLong();
+    private final AtomicInteger undecided = new AtomicInteger();
 
     private final ClientSession session;
     /** The local time until which the session certainly lasts. */
@@ -84,6 +87,17 @@ final class LockSession implements ClientSession.Listener {
 
     long nextAcquisition() {
         return acquisitions.incrementAndGet();
+    }
+
+    /** Until {@code result} is done, the client checks that it still listens to the leader. Holders renew anyway. */
+    void waitsFor(CompletableFuture<?> result) {
+        undecided.incrementAndGet();
+        Futures.whenDone(result, undecided::decrementAndGet);
+    }
+
+    @Override
+    public boolean waits() {
+        return undecided.get() > 0;
     }
 
     /** The lease to ask for. */

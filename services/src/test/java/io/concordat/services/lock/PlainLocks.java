@@ -39,6 +39,10 @@ final class PlainLocks {
     final List<List<Waits>> queues = new ArrayList<>();
     final int[] size;
     final List<Emitted> events = new ArrayList<>();
+    /** Sessions that have sent nothing since one of their leases expired. */
+    final TreeSet<Integer> silent = new TreeSet<>();
+
+    boolean passesOver;
     private long counter;
     long now;
 
@@ -178,6 +182,14 @@ final class PlainLocks {
             if (permits > free(lock)) {
                 return;
             }
+            List<Waits> unheard = served.stream()
+                    .filter(w -> passesOver && silent.contains(w.asker))
+                    .toList();
+            if (!unheard.isEmpty()) {
+                queue.removeAll(unheard);
+                unheard.forEach(w -> events.add(new Emitted('T', w.asker, w.ticket, 0, 0, 0)));
+                continue;
+            }
             queue.removeAll(served);
             Held held = take(lock, owner, permits);
             served.forEach(w -> held.levels.add(w.id));
@@ -230,6 +242,7 @@ final class PlainLocks {
         for (int owner : new TreeSet<>(holds.get(lock).keySet())) {
             if (holds.get(lock).get(owner).fence == number) {
                 holds.get(lock).remove(owner);
+                silent.add(owner / 2);
                 events.add(new Emitted('L', owner / 2, 0, number, 0, 0));
             }
         }

@@ -24,6 +24,7 @@ import java.util.Random;
 /** A random schedule of up to 8 owners and 8 locks of all modes, in the machine and in {@link PlainLocks} at once. */
 final class Schedule {
     private static final int STEPS = 40;
+    private static final long FAR = 1_000_000;
 
     private final Random random;
     private final int owners;
@@ -32,6 +33,10 @@ final class Schedule {
     private final MerkleState state = new MerkleState();
     private final List<PlainLocks.Emitted> emitted = new ArrayList<>();
     private final int[] sizes;
+    private final int revision;
+    /** By session: how often its deadline has moved. */
+    private final int[] heard = new int[4];
+
     private Locks machine = new Locks(LockLimits.DEFAULTS);
     private long acquisitions;
     private int deadlocks;
@@ -45,7 +50,9 @@ final class Schedule {
         for (int l = 0; l < locks; l++) {
             sizes[l] = random.nextInt(3) == 0 ? 1 + random.nextInt(4) : 0;
         }
+        revision = seed % 4 == 0 ? 4 : 5;
         plain = new PlainLocks(locks);
+        plain.passesOver = revision == 5;
         machine.open(state);
     }
 
@@ -156,6 +163,8 @@ final class Schedule {
     }
 
     private void compare(LockCommand command, int asker, Plainly plainly) {
+        heard[asker]++;
+        plain.silent.remove(asker);
         LockReply reply = reply(machine.apply(moment(asker, LockMessages.encode(command, Bytes.EMPTY))));
         PlainLocks.Answer answer = plainly.answer();
         if (reply.clusterNanos() != plain.now || !answer(reply, answer).equals(answer)) {
@@ -290,7 +299,7 @@ final class Schedule {
     }
 
     private Command moment(int asker, Bytes bytes) {
-        return new Moment(bytes, session(asker), plain.now, this::emit);
+        return new Moment(bytes, session(asker), plain.now, this::emit, revision, id -> FAR + heard[id.get(15) - 1]);
     }
 
     private void emit(Bytes to, Bytes encoded) {

@@ -157,6 +157,16 @@ final class ObservedLocks implements StateMachine {
         }
 
         @Override
+        public int revision() {
+            return outer.revision();
+        }
+
+        @Override
+        public long sessionDeadline(Bytes session) {
+            return outer.sessionDeadline(session);
+        }
+
+        @Override
         public void emit(Bytes session, Bytes event) {
             try {
                 if (!blind) {

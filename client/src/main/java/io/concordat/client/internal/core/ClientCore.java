@@ -98,8 +98,7 @@ public final class ClientCore {
         this.wakeUp = new WakeUp(context.loop, context.clock, this::pump);
         this.connections = new NodeConnections(context, new ConnectionEvents());
         Backoff pauses = new Backoff(setup.timeouts().firstBackoff(), context.random);
-        this.follower =
-                known == null ? null : new EpochFollower(known, new AskedNodes(), context.loop, context.clock, pauses);
+        this.follower = known == null ? null : new EpochFollower(known, new AskedNodes(), context.loop, pauses);
         this.router = new Router(context, connections, new Outstanding(), wakeUp, this::follow);
         this.refresh = new LimitsRefresh(context, follower);
         this.sessions = new SessionTable(context, router, refresh);

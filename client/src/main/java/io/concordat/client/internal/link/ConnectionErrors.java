@@ -122,13 +122,14 @@ public final class ConnectionErrors {
                     .append(leader.namedBy.size() == 1 ? ", which is named by node " : ", which is named by nodes ")
                     .append(leader.namedBy.stream().map(this::shown).collect(Collectors.joining(", ")));
         }
-        recent().forEach((node, failure) -> text.append("; node ").append(shown(node)).append(": ").append(failure.message));
+        recent().forEach((node, failure) ->
+                text.append("; node ").append(shown(node)).append(": ").append(failure.message));
         return leader == null
                 ? withAdvice(text.toString())
                 : Advice.with(
                         text.toString(),
-                        "Followers do not forward requests. Check the network between this client and the leader's client"
-                                + " port, or transfer the leadership.");
+                        "Followers do not forward requests. Check the network between this client and the leader,"
+                                + " or transfer the leadership.");
     }
 
     /** Null also if the leader has refused the connection with a reason, which says more. */

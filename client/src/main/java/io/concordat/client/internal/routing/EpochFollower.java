@@ -10,7 +10,6 @@ import io.concordat.change.internal.EpochUpdate;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.client.internal.link.Backoff;
-import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.ArrayList;
@@ -33,7 +32,6 @@ public final class EpochFollower {
     private final KnownEpochs known;
     private final Nodes nodes;
     private final Loop loop;
-    private final Clock clock;
     private final Backoff backoff;
     private final SortedMap<Integer, Source> sources = new TreeMap<>();
 
@@ -57,11 +55,10 @@ public final class EpochFollower {
         CompletableFuture<Void> fetching;
     }
 
-    public EpochFollower(KnownEpochs known, Nodes nodes, Loop loop, Clock clock, Backoff backoff) {
+    public EpochFollower(KnownEpochs known, Nodes nodes, Loop loop, Backoff backoff) {
         this.known = known;
         this.nodes = nodes;
         this.loop = loop;
-        this.clock = clock;
         this.backoff = backoff;
     }
 

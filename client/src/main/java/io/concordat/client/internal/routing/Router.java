@@ -29,11 +29,19 @@ public final class Router {
      * @param follow takes the work that waits at other nodes to this new leader
      */
     public Router(
-            ClientContext context, NodeConnections connections, RollCall.Client client, WakeUp pump, IntConsumer follow) {
+            ClientContext context,
+            NodeConnections connections,
+            RollCall.Client client,
+            WakeUp pump,
+            IntConsumer follow) {
         this.context = context;
         this.connections = connections;
         this.pump = pump;
-        this.finder = new LeaderFinder(context.setup.nodes(), context.setup.timeouts(), context.random.split(), leader -> later(follow, leader));
+        this.finder = new LeaderFinder(
+                context.setup.nodes(),
+                context.setup.timeouts(),
+                context.random.split(),
+                leader -> later(follow, leader));
         this.rollCall = new RollCall(context, finder, client);
         this.routing = ofPresentEpoch();
     }

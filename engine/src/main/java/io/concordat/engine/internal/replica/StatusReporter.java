@@ -63,7 +63,7 @@ final class StatusReporter {
     void requested(ClientConnection from, StatusRequest request, Runnable answered) {
         if (request.getBrief()) {
             answered.run();
-            send(from, brief(status.get()).setId(request.getId()));
+            send(from, brief(readiness.status()).setId(request.getId()));
             return;
         }
         boolean withoutHash = request.getAtIndex() == Long.MAX_VALUE && request.getWaitMillis() == 0;

@@ -5,7 +5,7 @@ import io.concordat.api.Expiry;
 import io.concordat.bytes.Bytes;
 import io.concordat.services.lock.state.LockRules;
 
-/** The locks of engine revisions 1 to 3. */
+/** The locks of engine revisions 1 to 4. */
 public enum OldLockRules implements LockRules {
     /** Knows no clients, and so no shares. */
     FIRST {
@@ -29,13 +29,21 @@ public enum OldLockRules implements LockRules {
             return FirstRevisionLockRecords.oldWaiter(record, client);
         }
     },
-    SECOND_AND_THIRD;
+    SECOND_AND_THIRD,
+    /** The first that promises no hold beyond its session. */
+    FOURTH {
+        @Override
+        public long promised(long deadline, Bytes session, Expiry context) {
+            return PRESENT.promised(deadline, session, context);
+        }
+    };
 
     /** The rules of the log entry that is executed. */
     public static LockRules orPresent(Expiry entry) {
         return switch (entry.revision()) {
             case 1 -> FIRST;
             case 2, 3 -> SECOND_AND_THIRD;
+            case 4 -> FOURTH;
             default -> PRESENT;
         };
     }
@@ -44,5 +52,11 @@ public enum OldLockRules implements LockRules {
     @Override
     public long promised(long deadline, Bytes session, Expiry context) {
         return deadline;
+    }
+
+    /** Each waiter of a dead process got a whole lease. */
+    @Override
+    public boolean passesOverSilentSessions() {
+        return false;
     }
 }

@@ -25,6 +25,11 @@ public interface LockRules {
         return true;
     }
 
+    /** Whether a session that has let a lease expire must be heard again before it gets another lock from a queue. */
+    default boolean passesOverSilentSessions() {
+        return true;
+    }
+
     /** What is stored for a hold, given its record in the present format. */
     default Bytes storedHold(Bytes record) {
         return record;

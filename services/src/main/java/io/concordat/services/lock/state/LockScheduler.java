@@ -264,8 +264,22 @@ public final class LockScheduler {
     /** Grants the lock in the order of its queue, until an entry does not fit. */
     public void grantNext(Lock lock, Expiry context) {
         for (QueueEntry next = lock.first(); next != null && next.permits <= lock.free; next = lock.first()) {
-            grant(next, context);
+            if (!passOver(next, context)) {
+                grant(next, context);
+            }
         }
+    }
+
+    /**
+     * Ends the waits of silent sessions whose turn has come, and returns whether there were any. They do not keep their
+     * places, because an owner that is overtaken could close a cycle that no arrival detects.
+     */
+    private boolean passOver(QueueEntry entry, Expiry context) {
+        List<Waiter> unheard = entry.waiters.values().stream()
+                .filter(waiter -> table.silent.contains(waiter.wait.asker(), context))
+                .toList();
+        unheard.forEach(waiter -> giveUp(waiter, LockEvent.Why.TIMED_OUT, context));
+        return !unheard.isEmpty();
     }
 
     private void grant(QueueEntry entry, Expiry context) {
@@ -309,6 +323,10 @@ public final class LockScheduler {
     private void lose(Hold hold, Expiry context) {
         table.end(hold);
         LockOwner owner = hold.owner.id;
+        if (table.rules().passesOverSilentSessions()
+                && !table.askedBy(owner.session()).isEmpty()) {
+            table.silent.add(owner.session(), context);
+        }
         send(
                 context,
                 owner.session(),

@@ -23,8 +23,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All holds, queues and deadlines. The keyed state has one record for each hold, one for each waiter and one for the
- * counter, so a command writes only what it changes. The objects here are read from these records when the state is
+ * All holds, queues and deadlines. The keyed state has one record for each hold, each waiter, each silent session and
+ * the counter, so a command writes only what it changes. The objects here are read from these records when the state is
  * opened. {@link LockScheduler} decides who gets a lock.
  */
 public final class LockTable {
@@ -48,12 +48,15 @@ public final class LockTable {
 
     private final TreeMap<Bytes, Integer> waitsOf = new TreeMap<>();
 
+    final SilentSessions silent;
+
     private long counter;
     private int holds;
     private LockRules rules = LockRules.PRESENT;
 
     LockTable(KeyedState state) throws MalformedException {
         records = state;
+        silent = new SilentSessions(state);
         Bytes last = state.get(COUNTER);
         counter = last == null ? 0 : new ByteReader(last).u64();
         List<MalformedException> failed = new ArrayList<>();
@@ -281,6 +284,10 @@ public final class LockTable {
         entry.remove(waiter);
         entry.lock.waiting--;
         records.remove(key(waiter));
+        if (silent.remembers(waiter.wait.asker())
+                && askedBy(waiter.wait.asker()).isEmpty()) {
+            silent.forget(waiter.wait.asker());
+        }
         if (entry.waiters.isEmpty()) {
             entry.lock.queue.remove(entry.id);
             entry.owner.entries.remove(entry.lock.name);
