@@ -62,6 +62,8 @@ module io.concordat.core {
             io.concordat.etcd,
             io.concordat.net,
             io.concordat.node,
+            io.concordat.pbft,
+            io.concordat.raft,
             io.concordat.records,
             io.concordat.remote,
             io.concordat.services,

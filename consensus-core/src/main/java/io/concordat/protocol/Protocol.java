@@ -5,6 +5,7 @@ import io.concordat.protocol.Message.Relevance;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A consensus protocol as a pure function of its inputs: no I/O, threads, clock or randomness of its own. Equal events
@@ -127,6 +128,13 @@ public interface Protocol {
 
     /** Called before each tick: how long messages now wait until this node reads them. */
     default void readsLate(long nanos) {}
+
+    /**
+     * Called before each tick: the voters from or to which entries are now {@linkplain
+     * io.concordat.transport.Transport#inTransit in transit}, of this group or another. A faulty voter can always be
+     * among them.
+     */
+    default void inTransit(Set<Integer> voters) {}
 
     /**
      * Does nothing.

@@ -47,6 +47,14 @@ public interface Transport extends AutoCloseable {
         return true;
     }
 
+    /**
+     * Whether a frame is crossing this lane, from or to {@code node}, and takes long although its bytes keep arriving.
+     * Members then wait longer before they repeat a message or suspect the peer. Asked often, so it must be cheap.
+     */
+    default boolean inTransit(int node, Lane lane) {
+        return false;
+    }
+
     /** Closes every connection and stops listening. Idempotent. */
     @Override
     void close();

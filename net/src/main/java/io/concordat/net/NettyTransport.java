@@ -405,6 +405,12 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
+    public boolean inTransit(int node, Lane lane) {
+        PeerLink link = link(node);
+        return link != null && link.inTransit(lane);
+    }
+
+    @Override
     public boolean comparedSettings(int node) {
         PeerLink link = link(node);
         return link != null && link.comparedSettings();

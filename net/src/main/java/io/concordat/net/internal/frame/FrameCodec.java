@@ -72,6 +72,11 @@ public final class FrameCodec {
             return partialSince == WHOLE ? 0 : now - partialSince;
         }
 
+        /** Whether no part of a frame is here. On the event loop. */
+        public boolean betweenFrames() {
+            return partialSince == WHOLE;
+        }
+
         /** Ignores the time so far, in which this side did not read. On the event loop. */
         public void excuse(long now) {
             partialSince = partialSince == WHOLE ? WHOLE : now;

@@ -5,6 +5,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.WireCounters;
+import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
 import io.concordat.net.internal.frame.OutboundQueue;
 import io.concordat.net.internal.handshake.ClientHandshake;
 import io.concordat.net.internal.handshake.Connector;
@@ -105,12 +106,16 @@ public final class PeerLink {
     /** Sends the nodes to which this one is connected, unless the peer has them or cannot read them. */
     void report(Set<Integer> nodes) {
         LaneChannel control = control();
-        if (control != null
-                && control.hello.readsLinks()
-                && !nodes.equals(control.sentLinks)
-                && control.offer(LinksFrame.encode(nodes))) {
-            control.sentLinks = nodes;
+        if (control != null && !nodes.equals(control.sentLinks)) {
+            control.report(nodes);
         }
+    }
+
+    /** See {@link io.concordat.transport.Transport#inTransit}. */
+    public boolean inTransit(Lane lane) {
+        LaneChannel open = channelOf(lane);
+        long now = System.nanoTime();
+        return open != null && (open.arriving.lasts(now) || open.leaving.lasts(now));
     }
 
     /**
@@ -408,6 +413,10 @@ public final class PeerLink {
         private volatile boolean closedByUs;
         private volatile @Nullable Set<Integer> theirLinks;
         private volatile Set<Integer> sentLinks = Set.of();
+        private final Transit arriving = new Transit(System.nanoTime());
+        private final Transit leaving = new Transit(System.nanoTime());
+        /** The event loop's. */
+        private long framesRead;
 
         LaneChannel(PeerLink link, Lane lane, long generation, Channel channel, Hello hello) {
             Endpoint endpoint = link.endpoint;
@@ -428,6 +437,53 @@ public final class PeerLink {
 
         boolean offer(Frame frame) {
             return outbound.offer(frame);
+        }
+
+        /** Of the control lane. */
+        synchronized void report(Set<Integer> nodes) {
+            if (hello.readsLinks() && offer(new LinksFrame(nodes, null, false).encode())) {
+                sentLinks = nodes;
+            }
+        }
+
+        /** Of the control lane. Each report replaces the list of nodes, so it repeats the last one. */
+        synchronized void report(Lane slowLane, boolean moving) {
+            if (!sentLinks.isEmpty()) {
+                offer(new LinksFrame(sentLinks, slowLane, moving).encode());
+            }
+        }
+
+        /** Watches the bytes in front of TLS, which passes on nothing until a record of up to 16 KiB is complete. */
+        @Override
+        public void handlerAdded(ChannelHandlerContext ctx) {
+            if (lane == Lane.CONTROL) {
+                return;
+            }
+            FrameDecoder decoder = ctx.pipeline().get(FrameDecoder.class);
+            ctx.pipeline().addFirst("transit", new ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelRead(ChannelHandlerContext first, Object bytes) {
+                    long before = framesRead;
+                    first.fireChannelRead(bytes);
+                    bytesRead(framesRead > before && decoder.betweenFrames());
+                }
+            });
+        }
+
+        private void bytesRead(boolean whole) {
+            LaneChannel control = arriving.read(System.nanoTime(), whole) ? link.control() : null;
+            if (control != null) {
+                control.report(lane, arriving.moving());
+            }
+        }
+
+        private void reported(LinksFrame links) {
+            theirLinks = links.nodes();
+            Lane slowLane = links.slowLane();
+            LaneChannel slow = slowLane == null ? null : link.channelOf(slowLane);
+            if (slow != null) {
+                slow.leaving.reported(System.nanoTime(), links.moving());
+            }
         }
 
         Executor ioThread() {
@@ -455,9 +511,10 @@ public final class PeerLink {
                 return;
             }
             if (frame.kind() == Frame.Kind.HELLO && lane == Lane.CONTROL && hello.readsLinks()) {
-                theirLinks = LinksFrame.decode(frame);
+                reported(LinksFrame.decode(frame));
                 return;
             }
+            framesRead++;
             if (frame.kind() != Frame.Kind.PEER) {
                 throw new MalformedException("a node sent " + frame.kind() + " on lane " + lane);
             }

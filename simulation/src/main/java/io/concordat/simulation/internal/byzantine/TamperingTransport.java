@@ -57,6 +57,11 @@ final class TamperingTransport implements Transport {
     }
 
     @Override
+    public boolean inTransit(int node, Lane lane) {
+        return correct.inTransit(node, lane);
+    }
+
+    @Override
     public boolean comparedSettings(int node) {
         return correct.comparedSettings(node);
     }

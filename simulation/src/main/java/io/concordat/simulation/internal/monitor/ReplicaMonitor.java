@@ -578,6 +578,11 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
+        public void inTransit(Set<Integer> voters) {
+            inner.inTransit(voters);
+        }
+
+        @Override
         public List<Long> quiescentState() {
             return inner.quiescentState();
         }

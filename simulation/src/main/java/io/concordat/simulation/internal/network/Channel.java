@@ -23,6 +23,11 @@ final class Channel implements Uplink.Sender {
 
     private static final long RETRANSMIT_NANOS = 200_000_000;
 
+    // As in production: from when on a frame is in transit, and for how long after its last bytes.
+    private static final long SLOW_NANOS = 50_000_000;
+    private static final long STUCK_NANOS = 1_000_000_000;
+    private static final long BETWEEN_FRAMES_NANOS = 100_000_000;
+
     private final VirtualTime time;
     private final RandomSource random;
     private final SimulatedLink link;
@@ -31,6 +36,11 @@ final class Channel implements Uplink.Sender {
     private final Executor socket;
     private final ArrayDeque<Frame> waiting = new ArrayDeque<>();
     private final ArrayDeque<Unsent> unsent = new ArrayDeque<>();
+    /** Of the frames that a thin link carries. */
+    private final ArrayDeque<Transit> transits = new ArrayDeque<>();
+    /** Of the frame that a thin uplink carries. */
+    private Transit leaving = new Transit(0, 0);
+
     private long bytesUnsent;
     private int bytesOfFirstSent;
     private long stuckNanos;
@@ -52,6 +62,12 @@ final class Channel implements Uplink.Sender {
             Runnable timedOut) {}
 
     private record Unsent(Frame frame, boolean lossy) {}
+
+    private record Transit(long from, long until) {
+        boolean includes(long now) {
+            return from <= now && now < until;
+        }
+    }
 
     Channel(VirtualTime time, RandomSource random, SimulatedLink link, End end, int maxBytes) {
         this.time = time;
@@ -130,8 +146,38 @@ final class Channel implements Uplink.Sender {
 
     @Override
     public void left(int bytes) {
+        long now = time.now();
+        long from = bytesOfFirstSent == 0 ? now + SLOW_NANOS : leaving.from();
         bytesOfFirstSent += bytes;
+        if (bytesLeft() > 0) {
+            leaving = new Transit(from, now + STUCK_NANOS);
+        } else {
+            addTransit(from, now);
+            leaving = new Transit(0, 0);
+        }
         sendUnsent();
+    }
+
+    private void addTransit(long from, long complete) {
+        if (from <= complete) {
+            forgetTransits();
+            transits.add(new Transit(from, complete + BETWEEN_FRAMES_NANOS));
+        }
+    }
+
+    private void forgetTransits() {
+        while (!transits.isEmpty() && transits.element().until() <= time.now()) {
+            transits.remove();
+        }
+    }
+
+    /** See {@link io.concordat.transport.Transport#inTransit}. */
+    boolean inTransit() {
+        forgetTransits();
+        long now = time.now();
+        return !link.faults().cut
+                && (leaving.includes(now)
+                        || (!transits.isEmpty() && transits.element().includes(now)));
     }
 
     private boolean transmit(Frame frame, boolean lossy) {
@@ -152,6 +198,7 @@ final class Channel implements Uplink.Sender {
         bytesInFlight += bytes;
         busyUntil = Math.max(busyUntil, time.now()) + link.occupation(bytes);
         long arrival = busyUntil + link.latency(random);
+        addTransit(arrival - link.occupation(bytes) + SLOW_NANOS, arrival);
         if (lossy && random.chance(link.faults().reorder)) {
             arrival += random.nextLong(50_000_000);
         } else {

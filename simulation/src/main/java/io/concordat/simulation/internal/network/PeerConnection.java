@@ -151,6 +151,12 @@ final class PeerConnection {
         return first.connected && second.connected && !closed;
     }
 
+    boolean inTransit(Lane lane) {
+        return established()
+                && (Objects.requireNonNull(first.outgoing.get(lane)).inTransit()
+                        || Objects.requireNonNull(second.outgoing.get(lane)).inTransit());
+    }
+
     void send(int from, Lane lane, Frame frame) {
         Side side = first.node == from ? first : second;
         if (side.connected && !closed) {

@@ -364,6 +364,12 @@ public final class SimulatedNetwork {
         }
 
         @Override
+        public boolean inTransit(int peer, Lane lane) {
+            PeerConnection connection = network.between(node, peer);
+            return connection != null && connection.contains(this) && connection.inTransit(lane);
+        }
+
+        @Override
         public boolean comparedSettings(int peer) {
             PeerConnection connection = network.between(node, peer);
             return connection != null && connection.comparedSettings;
