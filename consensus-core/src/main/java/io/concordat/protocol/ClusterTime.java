@@ -42,7 +42,7 @@ public final class ClusterTime {
         begin(now);
     }
 
-    /** As {@link #started}, after a handover. The earlier epoch may have used the surplus already. */
+    /** As {@link #started}, after a restart or a handover. The surplus may have been used already. */
     public void continued(long now) {
         started(now);
         limit = agreed == 0 ? limit : agreed;

@@ -147,6 +147,7 @@ final class Agreement {
         Statement statement = core.sign(Phase.PRE_PREPARE, view, next, batch.digest(core.context));
         proposed.values().removeIf(index -> index <= execution.executed());
         bundles.forEach(bundle -> proposed.put(bundle.digest(), batch.index()));
+        core.roundTrip.proposed(next, core.now());
         next++;
         // The proposal need not be durable: a primary that restarts proposes nothing more in its view.
         PrePrepare proposal = new PrePrepare(statement, batch);
@@ -342,6 +343,7 @@ final class Agreement {
         restored(view);
         next = Math.max(reproposed, execution.executed()) + 1;
         core.time.begin(now);
+        core.roundTrip.viewBegins();
         offered = 0;
         early.clear();
         proposed.clear();
@@ -448,6 +450,7 @@ final class Agreement {
         PreparedCertificate certificate =
                 new PreparedCertificate(proposal, prepares.subList(0, core.quorums.prepares()));
         slot.prepared(certificate);
+        core.roundTrip.prepared(slot.index(), core.now());
         Statement commit = core.sign(Phase.COMMIT, view, slot.index(), proposal.digest());
         slot.ownCommit(commit, core.out.write(PbftRecords.prepared(certificate, commit)));
         sendAfterSync(new Vote(commit));

@@ -1,5 +1,6 @@
 package io.concordat.pbft;
 
+import io.concordat.batch.Batch;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.MalformedException;
@@ -11,10 +12,12 @@ import io.concordat.pbft.PbftMessage.Fetch;
 import io.concordat.pbft.PbftMessage.Offer;
 import io.concordat.pbft.SlotWindow.Slot;
 import io.concordat.pbft.internal.Complaints;
+import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.TransitClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -56,8 +59,12 @@ final class Catchup {
     private long askPause;
     private long pauseLeft;
     private boolean hasAsked;
+    private int askedLast;
     private int fetchSources;
+    private int fetchedFrom;
+    /** On the {@link PeerContact#linkTime} of {@code fetchedFrom}. */
     private long fetchAt = Long.MIN_VALUE;
+
     private boolean waits;
     private @Nullable CatchupRead serving;
 
@@ -121,7 +128,10 @@ final class Catchup {
         }
         // The answer may be queued behind those for other groups. The more of them pull, the rarer their ticks are.
         long elapsed = core.now() - tickedAt;
-        pauseLeft = Math.max(0, pauseLeft - (pulls() ? Math.min(elapsed, PrimaryMonitor.TICK_NANOS) : elapsed));
+        long counted = pulls() ? Math.min(elapsed, PrimaryMonitor.TICK_NANOS) : elapsed;
+        // Until a member is asked, the missing slots are expected from the primary.
+        boolean arriving = contact.inTransit(hasAsked ? askedLast : core.view.primary());
+        pauseLeft = Math.max(0, pauseLeft - (arriving ? counted / TransitClock.SLOWEST : counted));
         tickedAt = core.now();
         Complaints complaints = changer.complaints();
         // Counted in ticks, so that a member that is short of CPU sends fewer beats.
@@ -144,7 +154,7 @@ final class Catchup {
                 core.out.send(node, beat(node == asked));
             }
         }
-        if (core.now() >= fetchAt && !execution.congested() && !core.reserve.usedUp()) {
+        if (contact.linkTime(fetchedFrom) >= fetchAt && !execution.congested() && !core.reserve.usedUp()) {
             fetchBodies();
         }
     }
@@ -234,12 +244,29 @@ final class Catchup {
     /**
      * Proposals with a later time than a quorum accepts would wait there, each of them. With too few recent beats, as
      * after a sleep, the last bound stays: the backups have not regained the time that they have lost.
+     *
+     * <p>A backup's limit grows while its beat and the next proposal travel. A primary that ignored this would lower
+     * its time, the backups would lower their limits in turn, and so on with every proposal.
      */
     private void boundTime() {
         Stream<Long> limits = peers.values().stream()
                 .filter(peer -> !peer.beat.silent() && core.now() - peer.beatAt < 3 * core.config.idleBeatNanos())
                 .map(peer -> peer.beat.time() + core.now() - peer.beatAt);
-        reachedBy(core.quorums.quorum() - 1, limits).ifPresent(limit -> core.time.acceptable(limit, core.now()));
+        reachedBy(core.quorums.quorum() - 1, limits)
+                .map(limit -> Math.min(limit, limitAfterTransit()) + core.roundTrip.nanos())
+                .ifPresent(limit -> core.time.acceptable(limit, core.now()));
+    }
+
+    /**
+     * A proposal that is still in transit will set the backups' limits back to its own time plus the surplus, which no
+     * beat shows yet. A later one with the present time would wait there for as long as the first one has travelled,
+     * and the backups would blame the primary. This bounds that wait by one more surplus.
+     */
+    private long limitAfterTransit() {
+        Slot oldest = contact.anyInTransit() ? core.slots.find(execution.executed() + 1) : null;
+        Statement proposal = oldest == null ? null : oldest.proposalOf(core.view.number());
+        Batch batch = oldest == null || proposal == null ? null : oldest.body(proposal.digest());
+        return batch == null ? Long.MAX_VALUE : batch.proposedNanos() + 2 * ClusterTime.SURPLUS_NANOS;
     }
 
     /** The highest value that so many {@code replicas} reach. */
@@ -272,7 +299,8 @@ final class Catchup {
         }
         hasAsked = true;
         waitForAnswer(Math.min(2 * askPause, core.config.requestNanos() / 2));
-        return List.copyOf(further).get(sources++ % further.size());
+        askedLast = List.copyOf(further).get(sources++ % further.size());
+        return askedLast;
     }
 
     /** Not null only while the batch of that slot is missing. */
@@ -310,7 +338,8 @@ final class Catchup {
         if (!missing.isEmpty() && !heard.isEmpty()) {
             int source = heard.get(fetchSources++ % heard.size());
             missing.stream().limit(FETCHES_AT_ONCE).forEach(fetch -> core.out.send(source, fetch));
-            fetchAt = core.now() + core.config.requestNanos() / 8;
+            fetchedFrom = source;
+            fetchAt = contact.linkTime(source) + core.config.requestNanos() / 8;
         }
     }
 

@@ -55,7 +55,7 @@ record PbftConfig(
 
     private static final int MAX_CHECKPOINT_EVERY = 1_024;
     private static final int OPEN = 4;
-    /** On the slowest link that the timers allow for: 256 KiB/s. */
+    /** 256 KiB/s, see {@link #transitNanos}. */
     private static final long NANOS_PER_BYTE = 1_000_000_000L / (256 << 10);
     /** An upper bound for what a frame adds to a message. */
     private static final int FRAME_HEADER = 1_024;
@@ -138,7 +138,7 @@ record PbftConfig(
         return requestNanos / 4;
     }
 
-    /** How long a forward of so many bytes may still be under way. Its repeat must arrive well before T. */
+    /** How long a forward of so many bytes may have been under way, if it names no slot. */
     long transitNanos(long bytes) {
         return Math.min(requestNanos / 2, requestNanos / 16 + bytes * NANOS_PER_BYTE);
     }

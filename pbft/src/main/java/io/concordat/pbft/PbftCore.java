@@ -1,5 +1,6 @@
 package io.concordat.pbft;
 
+import io.concordat.batch.Batch;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Hash;
 import io.concordat.config.Limits;
@@ -38,10 +39,10 @@ final class PbftCore {
     final OwnWrites writes = new OwnWrites();
     final CurrentView view;
     final ClusterTime time;
+    final RoundTrip roundTrip = new RoundTrip();
     final SlotWindow slots;
     final DiskReserve reserve;
     final DecidedBundles decided = new DecidedBundles();
-    private final boolean handedOver;
     private final SortedSet<String> evidence = new TreeSet<>();
     private final SortedSet<Integer> provenByzantine = new TreeSet<>();
     private final SortedMap<Integer, Allowance> answers = new TreeMap<>();
@@ -57,7 +58,6 @@ final class PbftCore {
         this.context = start.context();
         this.quorums = Quorums.of(start.members());
         this.config = PbftConfig.of(start.settings(), start.limits());
-        this.handedOver = start.firstLeader() != 0;
         this.limits = start.limits();
         this.guard = new SigningGuard(signer, context, self);
         this.out =
@@ -80,13 +80,27 @@ final class PbftCore {
     void now(long moment) {
         if (now == Long.MIN_VALUE) {
             view.started(moment);
-            if (handedOver) {
-                time.continued(moment);
-            } else {
-                time.started(moment);
-            }
+            continueTime(moment);
         }
         now = Math.max(now, moment);
+    }
+
+    /**
+     * The primary may have used its surplus before this replica restarted, so it gets none. The allowance for a new
+     * cluster ends with the first vote, because others may have decided what this replica has only accepted.
+     */
+    private void continueTime(long moment) {
+        time.continued(moment);
+        if (time.agreed() > 0) {
+            return;
+        }
+        for (SlotWindow.Slot slot : slots.all()) {
+            Statement proposal = slot.proposal();
+            Batch batch = proposal == null ? null : slot.body(proposal.digest());
+            if (batch != null && batch.proposedNanos() > 0) {
+                time.accepted(batch.proposedNanos() - ClusterTime.SURPLUS_NANOS, moment);
+            }
+        }
     }
 
     /**

@@ -33,6 +33,7 @@ import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotRequests;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +72,7 @@ public final class PbftProtocol implements Protocol {
     private long keptAfter = Long.MAX_VALUE;
     private long executed;
     private long executedAtTick;
+    private Set<Integer> inTransit = Set.of();
 
     public PbftProtocol(ProtocolStart start) {
         this.epoch = start.members().epoch();
@@ -149,7 +151,7 @@ public final class PbftProtocol implements Protocol {
                         idle && core.view.active(),
                         contact.heardAt(primary),
                         changer.fault()));
-        if (monitor.takeForward(requests.roundBytes()) && core.view.active() && primary != core.self) {
+        if (monitor.takeForward() && core.view.active() && primary != core.self) {
             requests.forward(primary, execution.executed());
         }
         String unfit = unfitToLead();
@@ -165,7 +167,8 @@ public final class PbftProtocol implements Protocol {
             return Standing.ISOLATED;
         }
         boolean windowFull = core.view.active() && !core.slots.inWindow(execution.executed() + 1);
-        return windowFull || catchup.behind() || execution.congested() || requests.awaitsNextDeadline()
+        boolean arriving = contact.inTransit(core.view.primary());
+        return windowFull || arriving || catchup.behind() || execution.congested() || requests.awaitsNextDeadline()
                 ? Standing.HINDERED
                 : Standing.CURRENT;
     }
@@ -329,6 +332,11 @@ public final class PbftProtocol implements Protocol {
     }
 
     @Override
+    public void inTransit(Set<Integer> voters) {
+        inTransit = voters;
+    }
+
+    @Override
     public void heardFrom(int node, long nanos) {
         contact.heardFrom(node, nanos);
     }
@@ -346,6 +354,7 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.Tick event) {
+            contact.inTransit(inTransit);
             boolean silent = core.view.silent();
             recovery.tick();
             if (silent && core.view.votes()) {

@@ -2,6 +2,8 @@ package io.concordat.pbft;
 
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Vote;
+import io.concordat.runtime.internal.TransitClock;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,6 +20,8 @@ final class PeerContact {
     private final SortedMap<Integer, Long> heardAt = new TreeMap<>();
     /** From the last beat. It outlives the connection. */
     private final SortedMap<Integer, Position> positions = new TreeMap<>();
+
+    private final SortedMap<Integer, TransitClock> links = new TreeMap<>();
 
     /** {@code lag} is measured when the beat arrives: a fast group decides more than a window between two beats. */
     private record Position(long executed, long lag) {}
@@ -75,6 +79,30 @@ final class PeerContact {
     boolean isolated() {
         int witnesses = Math.min(core.quorums.oneCorrect(), core.quorums.size() - 1);
         return heardAt.keySet().stream().filter(this::hears).count() < witnesses;
+    }
+
+    /** See {@link io.concordat.protocol.Protocol#inTransit}. */
+    void inTransit(Set<Integer> nodes) {
+        for (int node : core.quorums.members()) {
+            link(node).observe(core.now(), nodes.contains(node));
+        }
+    }
+
+    boolean inTransit(int node) {
+        return link(node).inTransit();
+    }
+
+    boolean anyInTransit() {
+        return links.values().stream().anyMatch(TransitClock::inTransit);
+    }
+
+    /** The time by which to wait for a batch from or to {@code node}. */
+    long linkTime(int node) {
+        return link(node).at(core.now());
+    }
+
+    private TransitClock link(int node) {
+        return links.computeIfAbsent(node, same -> new TransitClock());
     }
 
     void disconnected(int node) {

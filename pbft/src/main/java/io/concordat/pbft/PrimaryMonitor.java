@@ -1,6 +1,7 @@
 package io.concordat.pbft;
 
 import io.concordat.change.internal.CommandLimits;
+import io.concordat.runtime.internal.TransitClock;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * queue. A suspicion ends with its reason.
  *
  * <p><b>The clock</b> is the member's own. It advances by at most 10 ms per tick, and stands while the member could not
- * see a proposal through. So a paused, cold or crowded member is patient by itself. A Byzantine primary can keep
- * members busy, so the clock never runs below 1/16 of real time. It also runs slower during a round of many
- * megabytes, whose proposal takes long to arrive.
+ * see a proposal through. So a paused, cold or crowded member is patient by itself, and so is one whose proposal is
+ * still arriving. A Byzantine primary can keep members busy or trickle bytes, so the clock never runs below 1/16 of
+ * real time. It also runs slower during a round of many megabytes, which take long to hash and to store.
  *
  * <p><b>The patience</b> is the length of the timer. It is T at first and at least 2 T in a new view. It doubles with
  * each view that used up half of it, and halves after 5 T without suspicion. No timer lasts longer than {@link
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class PrimaryMonitor {
     static final long TICK_NANOS = 10_000_000;
 
-    private static final int SLOWEST_CLOCK = 16;
+    private static final int SLOWEST_CLOCK = TransitClock.SLOWEST;
     private static final int TIMEOUTS_OF_CALM = 5;
     private static final int TIMEOUTS_OF_SILENCE = 3;
     /** After a longer gap between two ticks, messages of the primary may still be queued. */
@@ -61,7 +62,7 @@ final class PrimaryMonitor {
     /** Whether this member can judge the primary. */
     enum Standing {
         CURRENT,
-        /** It lags, or its checkpoint or state machine keeps it from accepting a proposal. */
+        /** It lags, a proposal is in transit, or its checkpoint or state machine keeps it from accepting one. */
         HINDERED,
         /** It hears fewer than f+1 others, so the fault may be its own. */
         ISOLATED
@@ -205,16 +206,15 @@ final class PrimaryMonitor {
     }
 
     /**
-     * Whether the round of so many bytes should be forwarded now: after T/4, and again T/4 later or when the first copy
-     * can have arrived. Later forwards, one per T, let a member whose messages were lost end its complaint.
+     * Whether the round should be forwarded now: after T/4, and again T/4 later. Later forwards, one per T, let a
+     * member whose messages were lost end its complaint.
      */
-    boolean takeForward(long bytes) {
+    boolean takeForward() {
         Observation seen = last;
         if (seen == null || seen.awaited() != Awaited.ROUND || waited < forwardAfter) {
             return false;
         }
-        long second = Math.max(config.forwardNanos(), config.transitNanos(bytes));
-        forwardAfter = waited + (forwardAfter == config.forwardNanos() ? second : config.requestNanos());
+        forwardAfter = waited + (forwardAfter == config.forwardNanos() ? config.forwardNanos() : config.requestNanos());
         return true;
     }
 }

@@ -30,6 +30,11 @@ final class Repeats {
         Subject(int eighths) {
             this.eighths = eighths;
         }
+
+        /** Whether it shares its lane with batches, so that its waits count on {@link PeerContact#linkTime}. */
+        boolean isLong() {
+            return this != VOTES && this != CHECKPOINTS;
+        }
     }
 
     private record Gap(long view, long index, long since, long pause, long afterWrite) {}

@@ -117,7 +117,8 @@ final class Retransmission {
     }
 
     private boolean repeats(int to, Subject subject, long index) {
-        return repeatsTo(to).take(subject, core.view.number(), index, core.now());
+        long now = subject.isLong() ? contact.linkTime(to) : core.now();
+        return repeatsTo(to).take(subject, core.view.number(), index, now);
     }
 
     private Repeats repeatsTo(int member) {

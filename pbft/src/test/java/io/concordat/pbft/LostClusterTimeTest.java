@@ -89,6 +89,38 @@ class LostClusterTimeTest {
         assertThat(time(primary()) - proposed).isBetween(0L, SECOND / 2);
     }
 
+    /** The primary takes its fastest proposal for the round trip, and here the only ones so far have stalled. */
+    @Test
+    void aViewThatBeginsWithSlowProposalsDoesNotStaySlow() {
+        group.member(2).step(new Event.Received(3, TestSignatures.complaints(0, 3, 4)));
+        group.settle();
+        group.pass(600);
+        group.lose(f -> f.message() instanceof PrePrepare);
+        group.sent.clear();
+        group.propose(2, 100);
+        group.settle();
+        List<Flight> stalled = group.sent.stream()
+                .filter(f -> f.message() instanceof PrePrepare)
+                .toList();
+        group.pass(1_500);
+        group.loseNothing();
+        stalled.forEach(group::deliver);
+        group.pass(600);
+
+        long began = group.now;
+        for (int request = 0; request < 100; request++) {
+            long before = group.member(2).executed();
+            group.propose(2, 101 + request);
+            group.settle();
+            while (group.member(2).executed() == before && group.now - began < 60 * SECOND) {
+                group.pass(10);
+            }
+        }
+
+        assertThat(group.member(2).view()).isOne();
+        assertThat(group.now - began).as("the time for 100 slots").isLessThan(10 * SECOND);
+    }
+
     private void proposeWithDelay(long millis) {
         group.lose(f -> f.message() instanceof PrePrepare);
         for (int batch = 0; batch < 60; batch++) {

@@ -91,6 +91,45 @@ class PrimaryClockTest {
     }
 
     @Test
+    void aPrimaryGetsNoSecondSurplusFromBackupsThatRestart() {
+        long start = reached();
+        propose(3, start + ClusterTime.SURPLUS_NANOS);
+        group.pass(50);
+        restartBackups();
+
+        propose(4, start + 2 * ClusterTime.SURPLUS_NANOS);
+        assertThat(group.executed()).containsOnly(3L);
+        group.pass(520);
+        assertThat(group.executed()).containsOnly(4L);
+    }
+
+    @Test
+    void backupsThatRestartBeforeTheirFirstDecisionKeepTheBoundOfTheirVotes() {
+        TestGroup fresh = new TestGroup(4);
+        fresh.pass(100);
+        fresh.lose(f -> f.matches(Phase.COMMIT));
+        fresh.requests(1);
+        fresh.member(2).crash();
+        fresh.member(2).start();
+        fresh.sent.clear();
+
+        Batch batch = Batch.of(3, 30 * SECOND, 0, List.of());
+        Statement statement = TestSignatures.signed(Phase.PRE_PREPARE, 0, 3, batch.digest(TestSignatures.CONTEXT), 1);
+        fresh.deliver(new Flight(1, 2, new PrePrepare(statement, batch)));
+        fresh.settle();
+
+        assertThat(fresh.sent).noneMatch(f -> f.matches(Phase.PREPARE));
+    }
+
+    private void restartBackups() {
+        for (TestMember backup : group.all.subList(1, 4)) {
+            backup.crash();
+            backup.start();
+        }
+        group.pass(10);
+    }
+
+    @Test
     void F03_lateTimesFirstAndEarlyOnesAfterwardsAreNoWayRound() {
         long start = reached();
         group.pass(1_000);

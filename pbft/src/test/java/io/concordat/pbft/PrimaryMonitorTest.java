@@ -121,19 +121,14 @@ class PrimaryMonitorTest {
 
     @Test
     void aRoundIsForwardedAfterAQuarterAndAHalfAndThenOncePerTimeout() {
-        assertThat(forwards(200)).containsExactly(500L, 1_000L, 3_000L, 5_000L);
+        assertThat(forwards()).containsExactly(500L, 1_000L, 3_000L, 5_000L);
     }
 
-    @Test
-    void aLargeRoundIsForwardedAgainOnlyWhenItCanHaveArrived() {
-        assertThat(forwards(500_000)).containsExactly(500L, 1_500L, 3_500L, 5_500L);
-    }
-
-    private List<Long> forwards(long bytes) {
+    private List<Long> forwards() {
         List<Long> forwards = new ArrayList<>();
         for (long waited = 0; waited < 6_000; waited += tickMillis) {
             tick(Awaited.ROUND);
-            if (monitor.takeForward(bytes)) {
+            if (monitor.takeForward()) {
                 forwards.add(waited);
             }
         }

@@ -1,5 +1,7 @@
 package io.concordat.raft;
 
+import io.concordat.runtime.internal.TransitClock;
+
 /**
  * What a leader concludes from the work of one follower. Heartbeats travel on a lane of their own, so they say nothing
  * about it: they still arrive when a wrong MTU lets no entry pass.
@@ -30,6 +32,13 @@ final class FollowerHealth {
     /** The follower has answered for its log, or is out of contact, so that its silence has another cause. */
     void expectNoAnswer() {
         unansweredSince = NEVER;
+    }
+
+    /** Entries were in transit for the last {@code nanos}, so no answer to them could come. */
+    void inTransit(long nanos, long now) {
+        if (unansweredSince != NEVER) {
+            unansweredSince = Math.min(now, unansweredSince + nanos - nanos / TransitClock.SLOWEST);
+        }
     }
 
     /** Whether nothing on the lane of the entries has been answered for {@code nanos}. */

@@ -239,10 +239,14 @@ final class Leader implements RoleState {
         if (commitStalls()) {
             time.skip(core.now() - tickedAt, core.now()); // no client can renew its session either
         }
+        long elapsed = core.now() - tickedAt;
         tickedAt = core.now();
         heartbeatIfDue();
         yieldForDisk();
         followers.forEach((node, progress) -> {
+            if (core.inTransit.contains(node)) {
+                progress.health.inTransit(elapsed, core.now());
+            }
             judge(progress);
             if (progress.overdue(core.now(), core.timeout.nanos() / 2)) {
                 if (commitStalls()) {

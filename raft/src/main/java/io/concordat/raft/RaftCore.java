@@ -7,6 +7,7 @@ import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.StepOutput;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import java.util.Collection;
+import java.util.Set;
 
 /**
  * The state that outlasts a change of role. Only the roles and the classes that drive them take the whole of it; each
@@ -30,6 +31,9 @@ final class RaftCore {
     final RaftSnapshots snapshots;
     final ApplyCursor applying;
     final Fitness fitness;
+    /** See {@link io.concordat.protocol.Protocol#inTransit}. */
+    Set<Integer> inTransit = Set.of();
+
     private boolean avoidsLeading;
     private long now = Long.MIN_VALUE;
     private long startedAt;

@@ -12,6 +12,7 @@ import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotRequests;
 import io.concordat.protocol.StepOutput;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -158,6 +159,11 @@ public final class RaftProtocol implements Protocol {
     @Override
     public void readsLate(long nanos) {
         clock.readsLate(nanos);
+    }
+
+    @Override
+    public void inTransit(Set<Integer> voters) {
+        core.inTransit = voters;
     }
 
     /** Each tick then sends a heartbeat, and no gap counts as a pause. */

@@ -8,6 +8,7 @@ import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.engine.internal.epoch.FixedEpoch;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.transport.Transport.Lane;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,11 @@ public record NodeParts(
 
     public InlineTime inlineTime() {
         return shared.inlineTime;
+    }
+
+    /** Whether a piece of a snapshot, or an answer with old entries, is in transit from or to {@code node}. */
+    public boolean bulkInTransit(int node) {
+        return setup.transport().inTransit(node, Lane.BULK);
     }
 
     public long now() {

@@ -4,6 +4,7 @@ import io.concordat.batch.GroupContext;
 import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Limits;
+import io.concordat.config.Membership.Member;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
@@ -13,6 +14,9 @@ import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.transport.Transport.Lane;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 
 /**
@@ -50,6 +54,19 @@ public record ReplicaContext(
 
     public boolean votes() {
         return setup.genesis().contains(self());
+    }
+
+    /** See {@link io.concordat.protocol.Protocol#inTransit}. A learner gets its entries on the lane of snapshots. */
+    public Set<Integer> votersInTransit() {
+        Lane lane = votes() ? Lane.REPLICATION : Lane.BULK;
+        Set<Integer> found = Set.of();
+        for (Member voter : setup.genesis().members()) {
+            if (voter.node() != self() && setup.transport().inTransit(voter.node(), lane)) {
+                found = found.isEmpty() ? new TreeSet<>() : found;
+                found.add(voter.node());
+            }
+        }
+        return found;
     }
 
     /** Whether {@code peer} executes this epoch under the same rules. Those of later epochs are agreed. */

@@ -68,6 +68,7 @@ public final class Learner implements Protocol {
     private @Nullable SnapshotId installing;
     private @Nullable Long offersAskedAt;
     private boolean diskFull;
+    private Set<Integer> inTransit = Set.of();
     private long term;
     private LearnerSources.Report group = LearnerSources.Report.NONE;
 
@@ -125,7 +126,13 @@ public final class Learner implements Protocol {
         out.flush(tail, effects);
     }
 
+    @Override
+    public void inTransit(Set<Integer> voters) {
+        inTransit = voters;
+    }
+
     private void proceed(long now) {
+        sources.inTransit(inTransit, now);
         group = sources.trusted(now);
         term = Math.max(term, group.term());
         if (!reading && applied == handed && handed < durable) {

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.epoch;
 
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
+import io.concordat.runtime.internal.TransitClock;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -11,6 +12,8 @@ import java.util.TreeSet;
 /** The voters that a learner asks, in turn, and what they have reported. */
 final class LearnerSources {
     private static final long ANSWER_NANOS = 1_000_000_000;
+    /** A voter that has not answered is left out so many times as long as it was awaited, also if it trickles bytes. */
+    private static final int LEFT_OUT_TIMES = 6;
 
     /** Each request costs a voter a read of its log and a signature. */
     private static final long PAUSE_NANOS = 20_000_000;
@@ -28,7 +31,7 @@ final class LearnerSources {
     private final Roster roster;
     private final List<Integer> voters;
     private final Set<Integer> connected = new TreeSet<>();
-    private final TreeMap<Integer, Long> silentSince = new TreeMap<>();
+    private final TreeMap<Integer, Long> leftOutUntil = new TreeMap<>();
     private final TreeMap<Integer, Report> reports = new TreeMap<>();
 
     /** The voters that had nothing newer than the learner's log. Each will send its next entries by itself. */
@@ -37,6 +40,10 @@ final class LearnerSources {
     private int turn;
     private int asked;
     private long askedAt;
+    /** Of the link to {@link #asked}. */
+    private final TransitClock link = new TransitClock();
+
+    private long askedOnLink;
     private boolean hurried = true;
     private long hurriedUntil = Long.MIN_VALUE; // a monotonic clock may be negative
 
@@ -54,7 +61,7 @@ final class LearnerSources {
     }
 
     void connected(int node, boolean is) {
-        silentSince.remove(node);
+        leftOutUntil.remove(node);
         level.remove(node);
         if (is) {
             connected.add(node);
@@ -64,25 +71,31 @@ final class LearnerSources {
         }
     }
 
+    /** See {@link io.concordat.protocol.Protocol#inTransit}. */
+    void inTransit(Set<Integer> nodes, long now) {
+        link.observe(now, nodes.contains(asked));
+    }
+
     /** The voter to ask now, or 0 to wait. One that has not answered is left out for a while, if there are others. */
     int next(long now) {
-        if (asked != 0 && now - askedAt > ANSWER_NANOS) {
-            silentSince.put(asked, now);
+        if (asked != 0 && link.at(now) - askedOnLink > ANSWER_NANOS) {
+            leftOutUntil.put(asked, now + LEFT_OUT_TIMES * (now - askedAt));
             asked = 0;
         }
         if (asked != 0 || (!hurried && now - askedAt < Math.max(PAUSE_NANOS, restNanos() / 2))) {
             return 0;
         }
-        silentSince.values().removeIf(since -> now - since > 2 * VALID_NANOS);
-        if (silentSince.keySet().containsAll(connected)) {
-            silentSince.clear();
+        leftOutUntil.values().removeIf(until -> now - until > 0);
+        if (leftOutUntil.keySet().containsAll(connected)) {
+            leftOutUntil.clear();
         }
         for (int left = voters.size(); left > 0 && asked == 0; left--) {
             turn = (turn + 1) % voters.size();
             int voter = voters.get(turn);
-            asked = connected.contains(voter) && !silentSince.containsKey(voter) ? voter : 0;
+            asked = connected.contains(voter) && !leftOutUntil.containsKey(voter) ? voter : 0;
         }
         askedAt = now;
+        askedOnLink = link.observe(now, false);
         hurried = false;
         return asked;
     }

@@ -5,10 +5,12 @@ import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Hash;
 import io.concordat.change.internal.Handover;
 import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.runtime.internal.TransitClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ public final class TailFetch {
     private final EpochLinks links;
     private final Deque<Integer> sources;
     private final List<LogEntry> entries = new ArrayList<>();
+    private final TransitClock link = new TransitClock();
     private long bytes;
     private int source;
     private long sourceSince;
@@ -38,12 +41,12 @@ public final class TailFetch {
         this.sources = new ArrayDeque<>(sources);
     }
 
-    /** Starts, or goes on to the next source when one takes too long. */
-    public void tick(long now) {
+    /** Starts, or goes on to the next source when one takes too long. An answer {@code inTransit} is awaited. */
+    public void tick(long now, IntPredicate inTransit) {
         begunAt = begunAt == null ? now : begunAt;
-        if (source == 0 || now - sourceSince > SOURCE_NANOS) {
+        if (source == 0 || link.observe(now, inTransit.test(source)) - sourceSince > SOURCE_NANOS) {
             nextSource(now);
-        } else {
+        } else if (!link.inTransit()) {
             links.send(source, new EpochMessage.FetchEntries(last()));
         }
     }
@@ -51,7 +54,7 @@ public final class TailFetch {
     private void nextSource(long now) {
         entries.clear();
         bytes = 0;
-        sourceSince = now;
+        sourceSince = link.observe(now, false);
         source = sources.isEmpty() ? 0 : sources.removeFirst();
         if (source != 0) {
             links.send(source, new EpochMessage.FetchEntries(last()));

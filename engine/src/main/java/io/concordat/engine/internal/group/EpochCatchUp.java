@@ -71,7 +71,8 @@ final class EpochCatchUp {
                 post,
                 (to, message) -> post.accept(() -> links.send(to, message)),
                 KeptSnapshots.rate(
-                        LocalOverrides.beside(agreed, parts.node.setup().settings())));
+                        LocalOverrides.beside(agreed, parts.node.setup().settings())),
+                parts.node::bulkInTransit);
     }
 
     /** Takes the next step towards {@code known}, which has its configuration. {@code informant} is asked first. */
@@ -114,7 +115,7 @@ final class EpochCatchUp {
             tail = null;
         }
         if (tail != null) {
-            tail.tick(parts.node.now());
+            tail.tick(parts.node.now(), parts.node::bulkInTransit);
         }
         if ((tail == null || tail.failed())
                 && known.roster().member(parts.node.setup().self()).isPresent()) {

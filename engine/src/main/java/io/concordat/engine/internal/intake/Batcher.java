@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * that does not lead notifies its protocol that a client waits.
  *
  * <p>Batches grow with the load: while {@link #UNSYNCED} proposals are not yet synced, or {@link BatchPace} holds
- * the next one back, only a full batch follows.
+ * the next one back, only a full batch follows. On thin links, {@link LinkWindow} bounds both.
  */
 public final class Batcher {
     /** However long decisions wait in queues, commands are held back no longer than this. */
@@ -50,6 +50,7 @@ public final class Batcher {
     private final DeadlineWatch deadlines = new DeadlineWatch();
     private final BatchPace pace = new BatchPace();
     private final QueueingDelay queueing = new QueueingDelay();
+    private final LinkWindow window = new LinkWindow();
     private Loop.@Nullable Timer wakeUp;
     private long wakesAt;
     private long lastProposal;
@@ -122,13 +123,14 @@ public final class Batcher {
         // Neither a bundle nor the end of a wait steps the protocol, so that time may be a whole tick old.
         long now = context.clock().monotonicNanos();
         queueing.decided(now, progress.handed().index());
+        window.decided(now, progress.handed().index());
         while (leads() && intake.taken() && protocol.proposable()) {
-            boolean full = queue.bytes() >= batchBytes;
+            boolean full = queue.bytes() >= window.batchBytes(batchBytes);
             boolean room = full
                     ? progress.unsyncedProposals() < MAX_UNSYNCED
                     : progress.unsyncedProposals() < UNSYNCED
                             && pace.allows(now, progress.handed().index(), queue.size());
-            List<Entry> batch = room ? nextBatch() : List.of();
+            List<Entry> batch = room && window.hasRoom() ? nextBatch() : List.of();
             if (batch.isEmpty() && !due) {
                 wakeAfter(now, queue.size() == 0 ? 0 : pace.lingers(now));
                 return;
@@ -177,8 +179,9 @@ public final class Batcher {
     private List<Entry> nextBatch() {
         List<Entry> batch = new ArrayList<>();
         int bytes = 0;
+        int most = window.batchBytes(batchBytes);
         Entry entry = queue.peek();
-        while (entry != null && (batch.isEmpty() || bytes + entry.size() <= batchBytes)) {
+        while (entry != null && (batch.isEmpty() || bytes + entry.size() <= most)) {
             queue.take();
             if (!entry.answered()) {
                 batch.add(entry);
@@ -223,7 +226,11 @@ public final class Batcher {
     }
 
     public void accepted(Effect.Accepted accepted) {
-        proposed.remove(accepted.proposalId());
+        List<Entry> batch = proposed.remove(accepted.proposalId());
+        if (batch != null && window.applies()) {
+            window.accepted(
+                    accepted.index(), batch.stream().mapToLong(Entry::size).sum());
+        }
         lastAccepted = accepted.index();
         pace.accepted(accepted.index());
         queueing.accepted(replica.now(), accepted.index());
@@ -249,6 +256,7 @@ public final class Batcher {
         Effect.RoleChanged now = replica.role();
         pace.leaderChanged();
         queueing.leaderChanged();
+        window.leaderChanged();
         if (context.everyMember()) {
             passOn();
         } else if (before.role().leads() && (!leads() || now.term() != before.term())) {
@@ -288,7 +296,8 @@ public final class Batcher {
     }
 
     /** Refuses bundles whose clients no longer wait. */
-    public void tick(long now) {
+    public void tick(long now, boolean inTransit) {
+        window.tick(now, inTransit);
         pending.tick(now, queue.expire(now));
     }
 

@@ -54,8 +54,8 @@ final class FairQueue {
         size++;
         bytes += entry.size();
         earliestDeadline = Math.min(earliestDeadline, entry.deadline());
-        key.sessions.waits(session);
-        keys.waits(key);
+        key.sessions.waits(session, entry.size());
+        keys.waits(key, entry.size());
     }
 
     int size() {
@@ -187,12 +187,12 @@ final class FairQueue {
             return flow;
         }
 
-        /** {@code flow} has something to take. */
-        void waits(L flow) {
+        /** {@code flow} has so many more bytes to take. If they exceed its quantum, it does not go first. */
+        void waits(L flow, int bytes) {
             if (!flow.listed) {
                 flow.listed = true;
                 flow.credit = QUANTUM;
-                fresh.addLast(flow);
+                (bytes <= QUANTUM ? fresh : waiting).addLast(flow);
             }
         }
 

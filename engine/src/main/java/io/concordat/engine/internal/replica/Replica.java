@@ -41,6 +41,7 @@ import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Transport;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -471,12 +472,14 @@ public final class Replica extends ReplicaLoop {
             post(() -> {
                 applier.pauses.since(due);
                 protocol.keepLogAfter(listener.neededAfter());
+                Set<Integer> inTransit = context.votersInTransit();
+                protocol.inTransit(inTransit);
                 step(new Event.Tick());
                 if (progress.overdueAtTick()) {
                     context.writer().flush();
                 }
                 gate.releaseIfRoom();
-                batcher.tick(now);
+                batcher.tick(now, !inTransit.isEmpty());
                 readiness.ticked(due, now);
                 refreshStatus();
                 ticker.ticked(now);

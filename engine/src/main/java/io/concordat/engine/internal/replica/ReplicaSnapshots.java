@@ -66,8 +66,14 @@ final class ReplicaSnapshots {
         this.epochBoundary = context.boundary();
         this.holdsEarlierEpochs = epochBoundary.index() > 0 && context.opened().snapshot() == null;
         long rate = KeptSnapshots.rate(context.setup().settings());
-        this.fetching =
-                new SnapshotFetch.Context(context.clock(), context.pool(), replica.loop, replica::post, sender, rate);
+        this.fetching = new SnapshotFetch.Context(
+                context.clock(),
+                context.pool(),
+                replica.loop,
+                replica::post,
+                sender,
+                rate,
+                context.parts().node::bulkInTransit);
         SnapshotMark marked = context.opened().snapshot();
         this.snapshotIndex = marked == null ? 0 : marked.index();
         this.firstIndex = context.opened().firstIndex();

@@ -11,15 +11,17 @@ import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
+import io.concordat.runtime.internal.TransitClock;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,7 +29,8 @@ import org.slf4j.Logger;
 /**
  * Fetches one snapshot from several members at once. The manifest is verified against the signed announcement, each
  * chunk against the manifest, and the whole against the state hash. A member that sends wrong content is not asked
- * again. Chunks are written when they arrive, so that a transfer continues after a restart. A durable store
+ * again. A member's time to answer counts on the {@link TransitClock} of its link, and a late answer is as good as any.
+ * Chunks are written when they arrive, so that a transfer continues after a restart. A durable store
  * follows last, by {@link StoreFetch}. Confined to the replica's
  * loop.
  */
@@ -43,12 +46,19 @@ public final class SnapshotFetch {
     private final Consumer<Event> outcome;
     private final SnapshotStore store;
     private final SnapshotId id;
-    private final Sources sources;
+    private final PieceSources sources;
     private final SnapshotStore.Draft draft;
-    private final Deque<Integer> missing = new ArrayDeque<>();
-    private final TreeMap<Integer, Request> open = new TreeMap<>();
+    /** The pieces that are not here. Each is either requested, being checked, or {@link #missing}. */
+    private final Set<Integer> lacking = new TreeSet<>();
+
+    private final Set<Integer> checking = new TreeSet<>();
+    private final TreeSet<Integer> missing = new TreeSet<>();
+    /** The member of which each piece is requested. */
+    private final TreeMap<Integer, Integer> open = new TreeMap<>();
+
+    private final TransitClock anyLink = new TransitClock();
+    private final SlowTransfer slowness;
     private @Nullable Manifest manifest;
-    private int left;
     private int atWork;
     private long mayAskAt;
     private boolean waiting;
@@ -56,8 +66,6 @@ public final class SnapshotFetch {
     private boolean over;
     private boolean abandoned;
     private @Nullable StoreFetch storeFetch;
-
-    private record Request(int node, long at) {}
 
     private interface Work {
         Runnable run() throws IOException;
@@ -68,6 +76,7 @@ public final class SnapshotFetch {
      *
      * @param post runs a task on the replica's loop, from any thread
      * @param bytesPerSecond the most that a transfer may fetch
+     * @param inTransit whether a piece from this member is {@linkplain TransitClock in transit}
      */
     public record Context(
             Clock clock,
@@ -75,7 +84,8 @@ public final class SnapshotFetch {
             Loop timers,
             Consumer<Runnable> post,
             SnapshotServer.Sender sender,
-            long bytesPerSecond) {}
+            long bytesPerSecond,
+            IntPredicate inTransit) {}
 
     /** @param outcome gets one event at the end, on the loop; none after {@link #abandon} */
     public SnapshotFetch(
@@ -84,10 +94,11 @@ public final class SnapshotFetch {
         this.outcome = outcome;
         this.store = store;
         this.id = id;
-        this.sources = new Sources(nodes);
+        this.sources = new PieceSources(nodes);
         this.draft = store.draft();
         this.mayAskAt = now();
         this.progressAt = now();
+        this.slowness = new SlowTransfer(now());
     }
 
     public SnapshotId id() {
@@ -99,8 +110,8 @@ public final class SnapshotFetch {
         if (storeFetch != null) {
             return storeFetch.progress();
         }
-        return (manifest == null ? 0 : id.chunks() - left) + " of " + id.chunks() + " chunks of the snapshot at "
-                + id.index();
+        return (manifest == null ? 0 : id.chunks() - lacking.size()) + " of " + id.chunks()
+                + " chunks of the snapshot at " + id.index();
     }
 
     public void start() {
@@ -120,6 +131,7 @@ public final class SnapshotFetch {
                 }
             }
             return () -> {
+                lacking.add(MANIFEST);
                 missing.add(MANIFEST);
                 pump();
             };
@@ -138,11 +150,13 @@ public final class SnapshotFetch {
         }
         return () -> {
             manifest = begun;
+            lacking.remove(MANIFEST);
+            lacking.addAll(absent);
             missing.addAll(absent);
-            left = absent.size();
+            progressAt = anyLink.at(now());
             LOG.info(
                     "{} of the snapshot's {} chunks are missing on this node, and will be fetched",
-                    left,
+                    absent.size(),
                     begun.chunks().size());
             pump();
         };
@@ -160,27 +174,42 @@ public final class SnapshotFetch {
     public void received(int from, SnapshotMessage message) {
         if (storeFetch != null) {
             storeFetch.received(from, message);
-        } else if (message instanceof SnapshotMessage.Piece piece && settles(from, piece)) {
-            work(() -> piece.number() == MANIFEST ? checkManifest(from, piece) : checkChunk(from, piece));
-        } else if (message instanceof SnapshotMessage.Absent absent && settles(from, absent)) {
-            sources.exclude(from);
-            missing.addFirst(absent.number());
-            pump();
+            return;
         }
+        int number = message.number();
+        boolean answer = message instanceof SnapshotMessage.Piece || message instanceof SnapshotMessage.Absent;
+        if (over || !answer || !message.manifest().equals(id.manifest()) || !sources.answered(from, number, now())) {
+            return;
+        }
+        if (message instanceof SnapshotMessage.Piece piece) {
+            check(from, piece);
+            return;
+        }
+        sources.exclude(from);
+        if (open.remove(number, from)) {
+            missing.add(number);
+        }
+        pump();
     }
 
-    private boolean settles(int from, SnapshotMessage message) {
-        Request request = open.get(message.number());
-        if (over
-                || request == null
-                || request.node() != from
-                || !message.manifest().equals(id.manifest())) {
-            return false;
+    /** Also a piece that is overdue, and has been requested of another member since. */
+    private void check(int from, SnapshotMessage.Piece piece) {
+        int number = piece.number();
+        if (!lacking.contains(number) || !checking.add(number)) {
+            return;
         }
-        open.remove(message.number());
-        sources.settled(from, false);
-        sources.answered(from);
-        return true;
+        missing.remove(number);
+        Integer asked = open.remove(number);
+        if (asked != null) {
+            sources.settled(asked);
+        }
+        work(() -> {
+            Runnable then = number == MANIFEST ? checkManifest(from, piece) : checkChunk(from, piece);
+            return () -> {
+                checking.remove(number);
+                then.run();
+            };
+        });
     }
 
     private Runnable checkManifest(int from, SnapshotMessage.Piece piece) throws IOException {
@@ -215,8 +244,9 @@ public final class SnapshotFetch {
             return () -> waitForDisk(piece.number(), e);
         }
         return () -> {
-            left--;
-            progressAt = now();
+            lacking.remove(piece.number());
+            slowness.arrived(content.length());
+            progressAt = anyLink.at(now());
             pump();
         };
     }
@@ -227,7 +257,7 @@ public final class SnapshotFetch {
                 "the transfer of the snapshot at index {} pauses until the disk accepts writes again: {}",
                 id.index(),
                 e.getMessage());
-        missing.addFirst(number);
+        missing.add(number);
         mayAskAt = now() + TIMEOUT_NANOS;
     }
 
@@ -238,25 +268,27 @@ public final class SnapshotFetch {
                 what,
                 id.index());
         sources.exclude(node);
-        missing.addFirst(number);
+        missing.add(number);
         pump();
     }
 
     /** Sends as many requests as window and rate allow. */
     private void pump() {
         Manifest known = manifest;
-        if (over || (known != null && left == 0)) {
+        if (over || (known != null && lacking.isEmpty())) {
             finish(known);
             return;
         }
         long now = now();
         while (!missing.isEmpty() && open.size() < WINDOW && now - mayAskAt >= 0) {
-            Integer node = sources.take();
+            Integer node = sources.choose();
             if (node == null) {
                 break;
             }
-            int number = missing.removeFirst();
-            open.put(number, new Request(node, now));
+            int number = missing.first();
+            missing.remove(number);
+            open.put(number, node);
+            sources.asked(node, number, now);
             long size = number == MANIFEST || known == null
                     ? BucketDigests.LENGTH + (long) id.chunks() * Chunk.ENCODED
                     : known.chunks().get(number).length();
@@ -356,17 +388,19 @@ public final class SnapshotFetch {
             return;
         }
         long now = now();
+        List<Integer> arriving = sources.observe(now, context.inTransit());
         for (var entry : List.copyOf(open.entrySet())) {
-            Request request = entry.getValue();
-            if (now - request.at() > TIMEOUT_NANOS) {
-                open.remove(entry.getKey());
-                sources.settled(request.node(), true);
-                missing.addFirst(entry.getKey());
+            int number = entry.getKey();
+            if (sources.overdue(entry.getValue(), now, TIMEOUT_NANOS)) {
+                sources.settled(entry.getValue());
+                open.remove(number);
+                missing.add(number);
             }
         }
+        slowness.look(now, SlowTransfer.cause(arriving, new TreeSet<>(open.values()), waiting), this::progress);
         // At a low rate, a single chunk takes longer.
         long stalled = STALLED_NANOS + Chunk.MAX * 1_000_000_000L / context.bytesPerSecond();
-        if (atWork == 0 && now - progressAt > stalled) {
+        if (anyLink.observe(now, !arriving.isEmpty()) - progressAt > stalled && atWork == 0) {
             fail(false, "no progress for " + stalled / 1_000_000_000 + " s");
             return;
         }
@@ -397,79 +431,6 @@ public final class SnapshotFetch {
         if (!over) {
             abandon();
             outcome.accept(new Event.SnapshotFailed(id, disproved, reason));
-        }
-    }
-
-    /**
-     * The members that a transfer can ask: the least busy first, and one that did not answer in time only when there is
-     * no other. Confined to one loop.
-     */
-    private static final class Sources {
-        private static final int PER_SOURCE = 2;
-
-        private final TreeMap<Integer, Source> left = new TreeMap<>();
-        private long answers;
-
-        private static final class Source {
-            private int open;
-            private int asked;
-            private boolean slow;
-            private long lastAnswer;
-        }
-
-        Sources(List<Integer> nodes) {
-            nodes.forEach(node -> left.put(node, new Source()));
-        }
-
-        /** Chooses a member and counts the request; null when none can be asked now. */
-        @Nullable
-        Integer take() {
-            boolean allSlow = left.values().stream().allMatch(s -> s.slow);
-            Map.Entry<Integer, Source> best = left.entrySet().stream()
-                    .filter(e -> e.getValue().open < PER_SOURCE && (allSlow || !e.getValue().slow))
-                    .min(Map.Entry.comparingByValue(
-                            Comparator.comparingInt((Source s) -> s.open).thenComparingInt(s -> s.asked)))
-                    .orElse(null);
-            if (best == null) {
-                return null;
-            }
-            best.getValue().open++;
-            best.getValue().asked++;
-            return best.getKey();
-        }
-
-        /** A request has ended, with an answer or {@code late}. */
-        void settled(int node, boolean late) {
-            Source source = left.get(node);
-            if (source != null) {
-                source.open--;
-                source.slow = late;
-            }
-        }
-
-        void answered(int node) {
-            Source source = left.get(node);
-            if (source != null) {
-                source.lastAnswer = ++answers;
-            }
-        }
-
-        /** The member that has answered last comes first, because it runs. */
-        List<Integer> byLastAnswer() {
-            return left.entrySet().stream()
-                    .sorted(Comparator.comparingLong(each -> -each.getValue().lastAnswer))
-                    .map(Map.Entry::getKey)
-                    .toList();
-        }
-
-        /** The member sent wrong content, or does not have the snapshot. */
-        void exclude(int node) {
-            left.remove(node);
-        }
-
-        /** Whether no member is left that may have the snapshot. */
-        boolean exhausted() {
-            return left.isEmpty();
         }
     }
 }

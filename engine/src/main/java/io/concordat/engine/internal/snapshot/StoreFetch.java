@@ -4,6 +4,7 @@ import io.concordat.api.DurableStore.Summary;
 import io.concordat.bytes.Bytes;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.internal.Logs;
+import io.concordat.runtime.internal.TransitClock;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,7 +21,8 @@ import org.slf4j.Logger;
 /**
  * Fetches the checkpoint of a durable store, after the rest of its snapshot has proved the summary. No hash names a
  * single piece, so all pieces come from one member: if the whole has another summary, that member is to blame, and the
- * next one is asked from the beginning. Confined to the replica's loop.
+ * next one is asked from the beginning. A member's time counts on the {@link TransitClock} of its link.
+ * Confined to the replica's loop.
  */
 final class StoreFetch {
     private static final Logger LOG = Logs.of(StoreFetch.class);
@@ -50,7 +52,9 @@ final class StoreFetch {
         final int node;
         final StoreSpool spool = store.newSpool();
         final Runnable hasTurn = () -> post(this, () -> pump(this));
-        /** When each unanswered request was sent. */
+        final TransitClock link = new TransitClock();
+        final SlowTransfer slowness = new SlowTransfer(now());
+        /** When each unanswered request was sent, on the clock of the link like all times but {@code mayAskAt}. */
         final TreeMap<Integer, Long> asked = new TreeMap<>();
         /** Requested and not written yet. */
         final TreeSet<Integer> open = new TreeSet<>();
@@ -178,7 +182,8 @@ final class StoreFetch {
                 schedule(present, TIMEOUT_NANOS, () -> write(present, number, content));
             } else {
                 present.open.remove(number);
-                present.progressAt = now();
+                present.slowness.arrived(content.length());
+                present.progressAt = present.link.at(now());
                 pump(present);
             }
         });
@@ -207,7 +212,7 @@ final class StoreFetch {
             if (!store.window().take(present.node, present.hasTurn)) {
                 return;
             }
-            present.progressAt = present.asked.isEmpty() ? now : present.progressAt;
+            present.progressAt = present.asked.isEmpty() ? present.link.at(now) : present.progressAt;
             present.mayAskAt = now + pieceNanos;
             present.open.add(present.next);
             ask(present, present.next++);
@@ -229,7 +234,7 @@ final class StoreFetch {
     }
 
     private void ask(Attempt present, int number) {
-        present.asked.put(number, now());
+        present.asked.put(number, present.link.at(now()));
         context.sender().send(present.node, new SnapshotMessage.Ask(id.index(), id.manifest(), id.chunks() + number));
     }
 
@@ -251,10 +256,13 @@ final class StoreFetch {
 
     /** Runs regularly. A Byzantine member must not hold up the transfer by answering just in time. */
     private void look(Attempt present) {
-        long now = now();
-        if (now - pinnedAt > PIN_EVERY_NANOS) {
+        if (now() - pinnedAt > PIN_EVERY_NANOS) {
             pin();
         }
+        long now = present.link.observe(now(), context.inTransit().test(present.node));
+        List<Integer> awaited = present.asked.isEmpty() ? List.of() : List.of(present.node);
+        String cause = SlowTransfer.cause(present.link.inTransit() ? awaited : List.of(), awaited, present.waiting);
+        present.slowness.look(now(), cause, this::progress);
         present.began += present.asked.isEmpty() ? now - present.lookedAt : 0;
         present.lookedAt = now;
         double allowed = STALLED_NANOS + (patience + pieceNanos) * (present.written() + 1);

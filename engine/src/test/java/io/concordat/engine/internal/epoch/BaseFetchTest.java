@@ -111,7 +111,13 @@ class BaseFetchTest {
             }
         };
         SnapshotFetch.Context context = new SnapshotFetch.Context(
-                clock, loop, loop, loop::execute, (to, message) -> fetchedIndexes.add(message.index()), 1L << 30);
+                clock,
+                loop,
+                loop,
+                loop::execute,
+                (to, message) -> fetchedIndexes.add(message.index()),
+                1L << 30,
+                node -> false);
         BaseFetch fetch = new BaseFetch(
                 new LaterOffers(history, (snapshot, proof) -> List.of()),
                 links,

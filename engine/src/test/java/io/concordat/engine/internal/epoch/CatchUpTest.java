@@ -46,7 +46,7 @@ class CatchUpTest {
     private TailFetch tailAfterTwo(long mostBytes) throws MalformedException {
         TailFetch fetch = new TailFetch(
                 switched().into(1).handover(), TestEpochs.position(chain.get(1)), mostBytes, links.connected(), links);
-        fetch.tick(0);
+        fetch.tick(0, node -> false);
         return fetch;
     }
 
@@ -82,7 +82,7 @@ class CatchUpTest {
         TailFetch fetch = tailAfterTwo(10);
         assertThat(fetch.received(2, answer(chain.subList(2, 4)), 0)).isNull();
         assertThat(fetch.failed()).isFalse();
-        fetch.tick(3_000_000_000L);
+        fetch.tick(3_000_000_000L, node -> false);
         assertThat(fetch.failed()).isTrue();
     }
 

@@ -19,6 +19,7 @@ import io.concordat.protocol.ProofRules;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolStart;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A learner appends only entries that continue its chain and, under PBFT, have a certificate. */
@@ -73,6 +74,19 @@ class LearnerTest {
         receives(1, new LogEntry(0, chain.get(1).hash(), Batch.of(2, 99, 0, List.of())), VALID);
 
         assertThat(learner.status().lastIndex()).isEqualTo(1);
+    }
+
+    @Test
+    void anAnswerInTransitIsAwaitedSixteenTimesAsLong() {
+        learner.inTransit(Set.of(1, 2));
+        learner.step(0, new Event.PeerConnected(1, 1, 1), effects);
+        learner.step(0, new Event.PeerConnected(2, 1, 1), effects);
+        effects.clear();
+
+        learner.step(15_000_000_000L, new Event.Tick(), effects);
+        assertThat(effects.list()).noneMatch(Effect.Send.class::isInstance);
+        learner.step(17_000_000_000L, new Event.Tick(), effects);
+        assertThat(effects.list()).anyMatch(effect -> effect instanceof Effect.Send send && send.to() == 2);
     }
 
     /** Accepts one certificate, for any entry. */

@@ -28,7 +28,7 @@ class TailFetchTest {
                 .into(1)
                 .handover();
         fetch = new TailFetch(handover, TestEpochs.position(chain.get(0)), 1 << 20, List.of(2, 3), links);
-        fetch.tick(0);
+        fetch.tick(0, node -> false);
     }
 
     private List<LogEntry> answers(int node, List<LogEntry> entries) {

@@ -26,7 +26,7 @@ class DeficitRoundRobinTest {
         Tank tank = turns.flow(Bytes.utf8(name));
         tank.name = name;
         tank.bytes += bytes;
-        turns.waits(tank);
+        turns.waits(tank, 1);
     }
 
     private String serve(long piece) {
@@ -59,6 +59,15 @@ class DeficitRoundRobinTest {
         for (int i = 0; i < 1_000; i++) {
             serve(32 << 10);
         }
+        waits("small", 300);
+        assertThat(serve(256 << 10)).isEqualTo("small");
+    }
+
+    @Test
+    void aSmallRequestPassesNewLinesWithLargeOnes() {
+        Tank large = turns.flow(Bytes.utf8("large"));
+        large.bytes = 200_000;
+        turns.waits(large, 200_000);
         waits("small", 300);
         assertThat(serve(256 << 10)).isEqualTo("small");
     }

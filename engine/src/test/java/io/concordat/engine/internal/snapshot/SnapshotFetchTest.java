@@ -56,6 +56,16 @@ class SnapshotFetchTest {
         private long storeDelay;
         private boolean forgedStore;
         private int asked;
+        /** Of its link; 0 for no limit. */
+        private long bytesPerSecond;
+
+        private long busyUntil;
+        /** It keeps a frame in transit that never ends. */
+        private boolean trickles;
+        /** How late its answers are, on a link that is idle meanwhile. */
+        private long delay;
+
+        private long bytesSent;
 
         private Source(SnapshotStore store) {
             this.store = store;
@@ -99,7 +109,8 @@ class SnapshotFetchTest {
         }
 
         Attempt run() {
-            fetch = start.apply(new Context(this, Runnable::run, this, this::execute, this::ask, rate));
+            fetch = start.apply(
+                    new Context(this, Runnable::run, this, this::execute, this::ask, rate, this::inTransit));
             fetch.start();
             while (complete == null && failure == null && pieces < dieAfter && now < 1_000 * SECOND) {
                 Runnable next = tasks.poll();
@@ -148,9 +159,27 @@ class SnapshotFetchTest {
                                     source.store,
                                     Runnable::run,
                                     this,
-                                    (to, answer) -> tasks.add(() -> deliver(node, source, answer)),
+                                    (to, answer) -> carry(node, source, answer),
                                     rate))
                     .asked(1, (SnapshotMessage.Ask) message);
+        }
+
+        private boolean inTransit(int node) {
+            Source source = sources.get(node);
+            return source != null && (source.trickles || source.busyUntil > now);
+        }
+
+        private void carry(int from, Source source, SnapshotMessage answer) {
+            long bytes = answer.payload().stream().mapToLong(Bytes::length).sum();
+            source.bytesSent += bytes;
+            if (source.bytesPerSecond > 0) {
+                source.busyUntil = Math.max(now, source.busyUntil) + bytes * SECOND / source.bytesPerSecond;
+                schedule(source.busyUntil - now, () -> deliver(from, source, answer));
+            } else if (source.delay > 0) {
+                schedule(source.delay, () -> deliver(from, source, answer));
+            } else {
+                tasks.add(() -> deliver(from, source, answer));
+            }
         }
 
         private void deliver(int from, Source source, SnapshotMessage answer) {
@@ -385,6 +414,55 @@ class SnapshotFetchTest {
         Attempt attempt = new Attempt(wanted.id(), 2, 3).run();
         mustHaveIt(attempt);
         assertThat(attempt.now).isLessThan(20 * SECOND);
+    }
+
+    @Test
+    void overThinLinksEachChunkIsSentOnce() {
+        source(3);
+        sources.values().forEach(source -> source.bytesPerSecond = 40_000);
+
+        mustHaveIt(new Attempt(wanted.id(), 2, 3).run());
+
+        assertThat(sources.get(2).asked + sources.get(3).asked)
+                .isEqualTo(wanted.chunks().size() + 1);
+    }
+
+    @Test
+    void overAThinLinkADurableStoreIsSentOnce() throws IOException {
+        Bytes content = durableSources(8 << 20, 2, 3);
+        sources.values().forEach(source -> source.bytesPerSecond = 125_000);
+
+        mustHaveStore(new Attempt(wanted.id(), 2, 3).run(), content);
+
+        assertThat(sources.get(2).bytesSent + sources.get(3).bytesSent)
+                .isLessThan(wanted.chunks().stream()
+                                .mapToLong(Manifest.Chunk::length)
+                                .sum()
+                        + (9 << 20));
+    }
+
+    @Test
+    void aChunkIsKeptAlthoughAnotherMemberWasAskedForItSince() {
+        source(3);
+        sources.get(2).delay = 4 * SECOND;
+        sources.get(3).silent = true;
+
+        Attempt attempt = new Attempt(wanted.id(), 2, 3).run();
+
+        mustHaveIt(attempt);
+        assertThat(attempt.pieces).isLessThan(2 * wanted.chunks().size());
+    }
+
+    @Test
+    void aMemberThatTricklesBytesIsReplacedAfterSixteenTimeouts() {
+        source(3);
+        sources.get(2).silent = true;
+        sources.get(2).trickles = true;
+
+        Attempt attempt = new Attempt(wanted.id(), 2, 3).run();
+
+        mustHaveIt(attempt);
+        assertThat(attempt.now).isBetween(40 * SECOND, 50 * SECOND);
     }
 
     @Test

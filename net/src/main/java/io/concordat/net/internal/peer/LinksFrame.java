@@ -1,12 +1,12 @@
 package io.concordat.net.internal.peer;
 
-import java.util.List;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
 import io.concordat.net.wire.HelloWire;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
