@@ -96,7 +96,7 @@ final class ForgedHandover extends Behaviour {
             }
             if (correct instanceof EpochMessage.ReadIndex named) {
                 // Too old for a linearizable read, or never reached.
-                return new EpochMessage.ReadIndex(named.nonce(), signsWrongly ? Long.MAX_VALUE : 0);
+                return new EpochMessage.ReadIndex(named.nonce(), random.chance(0.5) ? Long.MAX_VALUE : 0);
             }
             return correct instanceof Entries answer ? entries.forged(answer, node, context) : null;
         }
