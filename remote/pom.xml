@@ -42,6 +42,13 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <!-- Only for CallTraces. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-observation</artifactId>
+      <version>${micrometer.version}</version>
+      <optional>true</optional>
+    </dependency>
     <!-- A program that chooses no version gets the newest, which also runs its own generated code. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

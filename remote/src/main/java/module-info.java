@@ -2,6 +2,7 @@
 @SuppressWarnings("module") // the modules after "to" are built later
 module io.concordat.remote {
     requires transitive io.concordat.services;
+    requires static micrometer.observation;
     requires io.concordat.net;
     requires io.concordat.pbft;
     requires io.concordat.raft;

@@ -1,5 +1,6 @@
 package io.concordat.client;
 
+import io.concordat.api.CallObserver;
 import io.concordat.api.Changes;
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
@@ -7,6 +8,7 @@ import io.concordat.api.Subscription;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.ObservedCalls;
 import io.concordat.client.internal.feed.RemoteFeed;
 import io.concordat.client.internal.session.SharedSession;
 import java.time.Duration;
@@ -111,6 +113,11 @@ public final class ClientGroup implements Group {
         return function == null ? call : Futures.map(call, outcome -> function.apply(request, outcome));
     }
 
+    /** From now on, {@code observer} gets the calls of all views of this group, and of the services on its client. */
+    public void observeCalls(CallObserver observer) {
+        client.core.context.observed = new ObservedCalls(name, Objects.requireNonNull(observer, "observer"));
+    }
+
     /** The client, for services that need sessions of their own. */
     public ClusterClient client() {
         return client;
@@ -118,7 +125,12 @@ public final class ClientGroup implements Group {
 
     @Override
     public CompletableFuture<Outcome> submit(Bytes command) {
-        return mapped(command, sessions.submit(command, timeout));
+        ObservedCalls observed = client.core.context.observed;
+        return mapped(
+                command,
+                observed == null
+                        ? sessions.submit(command, timeout)
+                        : observed.command(() -> sessions.submit(command, timeout)));
     }
 
     @Override
@@ -143,12 +155,18 @@ public final class ClientGroup implements Group {
         if (position < 0) {
             throw new IllegalArgumentException("the position is " + position + "; pass 0 or a result of position()");
         }
-        if (member != null) {
-            return mapped(query, member.queryStale(query, position, Durations.nanos(timeout)));
+        if (member == null && readsAt == 0) {
+            return Group.super.queryStale(query, position);
         }
-        return readsAt == 0
-                ? Group.super.queryStale(query, position)
-                : mapped(query, client.core.queryStale(query, position, readsAt, timeout));
+        ObservedCalls observed = client.core.context.observed;
+        return mapped(
+                query, observed == null ? stale(query, position) : observed.staleQuery(() -> stale(query, position)));
+    }
+
+    private CompletableFuture<Outcome> stale(Bytes query, long position) {
+        return member == null
+                ? client.core.queryStale(query, position, readsAt, timeout)
+                : member.queryStale(query, position, Durations.nanos(timeout));
     }
 
     @Override

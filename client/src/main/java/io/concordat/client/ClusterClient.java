@@ -5,6 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.internal.KnownEpochs;
+import io.concordat.client.internal.ObservedCalls;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.session.SessionCore;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
@@ -123,7 +124,10 @@ public final class ClusterClient implements AutoCloseable {
      * 0, a voter of PBFT or a removed node, this is {@link #query(Bytes, Duration)}.
      */
     public CompletableFuture<Outcome> query(Bytes query, int node, Duration timeout) {
-        return core.query(query, node, timeout);
+        ObservedCalls observed = core.context.observed;
+        return observed == null
+                ? core.query(query, node, timeout)
+                : observed.query(() -> core.query(query, node, timeout));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.concordat.client;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.ObservedCalls;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.session.SessionCore;
 import io.concordat.config.Limits;
@@ -79,7 +80,10 @@ public final class ServiceContext {
     /** As {@link ClientSession#submit}, but ends after {@code inOutage} already if no quorum accepts connections. */
     public CompletableFuture<Outcome> submit(
             ClientSession session, Bytes command, Duration timeout, Duration inOutage) {
-        return session.core.submit(command, timeout, inOutage);
+        ObservedCalls observed = client.context.observed;
+        return observed == null
+                ? session.core.submit(command, timeout, inOutage)
+                : observed.command(() -> session.core.submit(command, timeout, inOutage));
     }
 
     /**

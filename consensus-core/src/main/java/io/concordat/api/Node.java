@@ -64,6 +64,11 @@ public interface Node extends AutoCloseable {
         throw new UnsupportedOperationException(getClass().getName() + " runs no tasks");
     }
 
+    /** From now on, {@code observer} gets the commands and queries of all {@link #group}s, in place of an earlier one. */
+    default void observeCalls(CallObserver observer) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot observe its calls");
+    }
+
     /** Why this node is not ready, for all its groups; empty if it is ready. Never blocks. */
     default List<Condition> conditions() {
         return List.of();

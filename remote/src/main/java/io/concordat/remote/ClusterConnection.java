@@ -1,5 +1,6 @@
 package io.concordat.remote;
 
+import io.concordat.api.CallObserver;
 import io.concordat.api.Group;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClientGroup;
@@ -113,6 +114,7 @@ public final class ClusterConnection implements AutoCloseable {
         private final List<SharedConnections> connections = new ArrayList<>();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private @Nullable ClientResources resources;
+        private @Nullable CallObserver observer;
         private Runnable stopFollowing = () -> {};
         private volatile boolean closed;
 
@@ -208,7 +210,17 @@ public final class ClusterConnection implements AutoCloseable {
                 sockets = from.newConnections();
                 connections.add(sockets);
             }
-            return new ClientGroup(name, from.newClient(number, sockets, from.callbacks()), () -> session, timeout);
+            ClientGroup group =
+                    new ClientGroup(name, from.newClient(number, sockets, from.callbacks()), () -> session, timeout);
+            if (observer != null) {
+                group.observeCalls(observer);
+            }
+            return group;
+        }
+
+        synchronized void observeCalls(CallObserver next) {
+            observer = next;
+            groups.values().forEach(group -> group.observeCalls(next));
         }
 
         void setSessionTimeToLive(Duration timeToLive) {

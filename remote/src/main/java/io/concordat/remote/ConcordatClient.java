@@ -1,5 +1,6 @@
 package io.concordat.remote;
 
+import io.concordat.api.CallObserver;
 import io.concordat.api.Codec;
 import io.concordat.api.Group;
 import io.concordat.api.TypedGroup;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -113,6 +115,14 @@ public final class ConcordatClient implements AutoCloseable {
             throw new IllegalArgumentException("a session lives for at least a second, not " + timeToLive);
         }
         groups.setSessionTimeToLive(timeToLive);
+    }
+
+    /**
+     * From now on, {@code observer} gets the commands and queries of all groups and services, in place of an earlier
+     * one. {@link CallTraces} makes spans of them.
+     */
+    public void observeCalls(CallObserver observer) {
+        groups.observeCalls(Objects.requireNonNull(observer, "observer"));
     }
 
     /**

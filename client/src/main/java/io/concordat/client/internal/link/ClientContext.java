@@ -5,6 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.KnownEpochs;
+import io.concordat.client.internal.ObservedCalls;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.RandomSource;
@@ -26,6 +27,9 @@ public final class ClientContext {
     public final ConnectionErrors errors;
     /** For messages; empty if the client is known only by the number of its group. */
     public volatile String groupName = "";
+
+    /** Null unless the program observes its calls. */
+    public volatile @Nullable ObservedCalls observed;
 
     private boolean closed;
     private volatile boolean groupRemoved;

@@ -1,5 +1,6 @@
 package io.concordat.node.internal.forming;
 
+import io.concordat.api.CallObserver;
 import io.concordat.api.Changes;
 import io.concordat.api.Condition;
 import io.concordat.api.Group;
@@ -165,6 +166,11 @@ public final class FormingNode implements Node, StartingNode {
     @Override
     public AutoCloseable onStatusChange(String group, Consumer<GroupStatus> listener) {
         return await().onStatusChange(group, listener);
+    }
+
+    @Override
+    public void observeCalls(CallObserver observer) {
+        await().observeCalls(observer);
     }
 
     @Override

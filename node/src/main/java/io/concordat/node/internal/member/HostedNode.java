@@ -1,5 +1,6 @@
 package io.concordat.node.internal.member;
 
+import io.concordat.api.CallObserver;
 import io.concordat.api.Changes;
 import io.concordat.api.Condition;
 import io.concordat.api.Group;
@@ -49,7 +50,8 @@ public abstract class HostedNode implements Node, MemberIdentity {
     /** A name may be that of a removed group. */
     private final SortedMap<String, Integer> numbers = new ConcurrentSkipListMap<>();
 
-    private final SortedMap<Integer, Group> views = new ConcurrentSkipListMap<>();
+    private final SortedMap<Integer, ClientGroup> views = new ConcurrentSkipListMap<>();
+    private @Nullable CallObserver observer; // under views
 
     /**
      * Starts the replicas. After an exception, disk, transport and runtime still belong to the caller.
@@ -105,19 +107,37 @@ public abstract class HostedNode implements Node, MemberIdentity {
 
     /** Lets the node's {@code client} of a group read this member. */
     protected final Group withOwnMember(ClientGroup client) {
-        return views.computeIfAbsent(
-                client.client().group(),
-                number -> client.withMember(new ClientGroup.OwnMember() {
-                    @Override
-                    public CompletableFuture<Outcome> queryStale(Bytes query, long position, long timeoutNanos) {
-                        return host.queryStale(number, query, position, timeoutNanos, ChangeFeed.LISTENERS);
-                    }
+        ClientGroup known = views.get(client.client().group());
+        return known == null ? newView(client) : known;
+    }
 
-                    @Override
-                    public int node() {
-                        return id();
-                    }
-                }));
+    private ClientGroup newView(ClientGroup client) {
+        int number = client.client().group();
+        ClientGroup view = client.withMember(new ClientGroup.OwnMember() {
+            @Override
+            public CompletableFuture<Outcome> queryStale(Bytes query, long position, long timeoutNanos) {
+                return host.queryStale(number, query, position, timeoutNanos, ChangeFeed.LISTENERS);
+            }
+
+            @Override
+            public int node() {
+                return id();
+            }
+        });
+        synchronized (views) {
+            if (observer != null) {
+                view.observeCalls(observer);
+            }
+            return views.computeIfAbsent(number, same -> view);
+        }
+    }
+
+    @Override
+    public void observeCalls(CallObserver next) {
+        synchronized (views) {
+            observer = Objects.requireNonNull(next, "observer");
+            views.values().forEach(view -> view.observeCalls(next));
+        }
     }
 
     private boolean isRemoved(int group) {
