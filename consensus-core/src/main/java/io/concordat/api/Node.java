@@ -64,7 +64,7 @@ public interface Node extends AutoCloseable {
         throw new UnsupportedOperationException(getClass().getName() + " runs no tasks");
     }
 
-    /** From now on, {@code observer} gets the commands and queries of all {@link #group}s, in place of an earlier one. */
+    /** From now on, {@code observer} gets the commands and queries of all groups, in place of an earlier one. */
     default void observeCalls(CallObserver observer) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot observe its calls");
     }
