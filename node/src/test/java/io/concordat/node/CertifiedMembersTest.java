@@ -14,6 +14,7 @@ import io.concordat.net.SecretFile;
 import io.concordat.remote.ClientBuilder;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
+import io.concordat.services.counter.CounterClient.CounterResult.Value;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,6 +106,7 @@ class CertifiedMembersTest {
             assertServes(
                     ConcordatClient.connect(home.resolve("c/client.toml"), home.resolve("c/cluster.toml"), TIMEOUT));
         }
+        assertThatARefusedClientRecovers();
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         new NodeMetrics(first).bindTo(registry);
         assertThat(registry.get("concordat.certificate.remaining.seconds")
@@ -129,6 +131,20 @@ class CertifiedMembersTest {
         assertThatThrownBy(insecure.set("tls.ca", "ca.pem")::start).hasMessageContaining("tls.certificate is missing");
         tls.forEach(insecure::set);
         assertThatThrownBy(insecure::start).hasMessageContaining("the cluster was created without TLS");
+    }
+
+    private void assertThatARefusedClientRecovers() throws Exception {
+        KeyPair other = KeyPairGenerator.getInstance("EC").generateKeyPair();
+        Path trusted = Files.writeString(home.resolve("trusted.pem"), certificate("company", other, other));
+        try (ConcordatClient client = ClientBuilder.files(home.resolve("client.toml"), home.resolve("c/cluster.toml"))
+                .set("tls.ca", trusted.toString())
+                .connect()) {
+            assertThatThrownBy(() -> client.counters().add("y", 1).join().orThrow())
+                    .hasMessageContaining("the node is not trusted");
+            Files.writeString(trusted, Files.readString(home.resolve("ca.pem")));
+            eventually(
+                    "the client is served", () -> client.counters().add("y", 1).join() instanceof Value);
+        }
     }
 
     private NodeBuilder forming(String self) {

@@ -84,6 +84,18 @@ record CredentialFile(Path name, Bytes content) {
                 .toCharArray();
     }
 
+    /** For a file with a password. */
+    IOException doesNotOpen(CredentialFile encrypted, Exception cause) {
+        String text = new String(password());
+        String hint = "";
+        if (!text.equals(text.strip())) {
+            hint = "; it begins or ends with a space, which counts";
+        } else if (!text.matches("[ -~]*")) {
+            hint = "; Java may refuse a password with characters outside ASCII";
+        }
+        return new IOException("the password in " + name + " does not open " + encrypted + hint, cause);
+    }
+
     /** At least one, from PEM, DER or PKCS #7. */
     List<X509Certificate> certificates() throws IOException {
         List<X509Certificate> found = new ArrayList<>();
@@ -153,7 +165,7 @@ record CredentialFile(Path name, Bytes content) {
         try {
             return info.getKeySpec(cipher).getEncoded();
         } catch (GeneralSecurityException e) {
-            throw new IOException("the password in " + password + " does not open " + name, e);
+            throw password.doesNotOpen(this, e);
         }
     }
 

@@ -22,7 +22,7 @@ record KeyStoreFile(CredentialFile file, @Nullable CredentialFile password) {
             List<String> keys = aliases(store, PrivateKeyEntry.class);
             if (keys.size() != 1) {
                 throw new IOException(file + " must have one private key with its certificate, but has "
-                        + (keys.isEmpty() ? "none" : keys));
+                        + (keys.isEmpty() ? "none that Java reads; it skips a key that is not encrypted" : keys));
             }
             return (PrivateKeyEntry) store.getEntry(keys.get(0), new KeyStore.PasswordProtection(characters()));
         } catch (GeneralSecurityException | RuntimeException e) {
@@ -79,10 +79,6 @@ record KeyStoreFile(CredentialFile file, @Nullable CredentialFile password) {
         } else if (password == null) {
             return new IOException(file + " is encrypted, and there is no password", e);
         }
-        boolean ascii = new String(characters()).chars().allMatch(c -> c >= ' ' && c <= '~');
-        return new IOException(
-                "the password in " + password + " does not open " + file
-                        + (ascii ? "" : "; Java may refuse a password with characters outside ASCII"),
-                e);
+        return password.doesNotOpen(file, e);
     }
 }

@@ -17,7 +17,8 @@ public final class RenewedFiles<T> {
     private final String owner;
     private final CredentialFiles files;
     private final Use<T> use;
-    private Contents seen;
+    /** Null while the files cannot be read, so that the log tells when they are back. */
+    private @Nullable Contents seen;
     /** Offered again at each look, because a certificate may become valid while its file stays the same. */
     private @Nullable TlsCredentials waiting;
 
@@ -47,9 +48,11 @@ public final class RenewedFiles<T> {
     /** Reads the files. */
     public synchronized T refresh() {
         try {
+            Contents before = seen;
+            seen = null;
             Contents now = files.read();
-            if (!now.equals(seen)) {
-                seen = now;
+            seen = now;
+            if (!now.equals(before)) {
                 waiting = null;
                 waiting = now.parse();
             }

@@ -62,8 +62,8 @@ class TlsCertificatesTest {
         assertThat(load(files).current().own().chain()).containsSequence(issued.chain());
         assertRefused(new CredentialFiles(file, null, file, null), file + " is encrypted, and there is no password");
         assertRefused(new CredentialFiles(file, password, file, password), "is a key store with its own key");
-        Files.writeString(password, "wrong");
-        assertRefused(files, "the password in " + password + " does not open " + file);
+        Files.writeString(password, "pass word \n");
+        assertRefused(files, "the password in " + password + " does not open " + file + "; it begins or ends with a");
         Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 500));
         assertRefused(files, file + " is no complete key store");
     }
