@@ -131,8 +131,8 @@ final class SimulationRun {
     }
 
     private void startClientsOfNewGroups(Configuration configuration) {
-        while (ofOtherGroups.size() + 1 < configuration.groups().size()) {
-            SimulatedClient client = SimulatedClient.ofGroup(cluster, ofOtherGroups.size() + 1, tally);
+        // The client of a group that was removed meanwhile is one with old files.
+while (ofOtherGroups.size() < configuration.lastGroup()) { SimulatedClient client = SimulatedClient.ofGroup(cluster, ofOtherGroups.size() + 1, tally);
             ofOtherGroups.add(client);
             client.rest(healing || cluster.changes.idleGroups());
             client.start();
@@ -148,7 +148,9 @@ final class SimulationRun {
         }
         main.recover();
         faults.changes().ifPresent(main::changeOnceMore);
-        List<Healing> others = ofOtherGroups.stream()
+        Configuration last = cluster.epochs.newest();
+ofOtherGroups.stream().filter(client -> last.hasRemoved(client.group())).forEach(client -> new Healing(cluster, List.of(client)).awaitRemoval());
+List<Healing> others = ofOtherGroups.stream().filter(client -> !last.hasRemoved(client.group()))
                 .map(client -> new Healing(cluster, List.of(client)))
                 .toList();
         others.forEach(Healing::recover);

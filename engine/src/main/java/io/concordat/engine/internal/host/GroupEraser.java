@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.host;
 
+import java.util.function.Consumer;
 import io.concordat.api.DurableStore;
 import io.concordat.api.StateMachine;
 import io.concordat.change.Configuration;
@@ -39,37 +40,44 @@ final class GroupEraser {
         this.epochs = epochs;
     }
 
+    /** The groups of which the disk has anything. Blocks. */
+    SortedSet<Integer> stored() throws IOException {
+        SortedSet<Integer> found = new TreeSet<>(host.disk().groups());
+        found.addAll(StoredGroups.in(host.disk().store()));
+        return found;
+    }
+
+    /** A configuration with a stored group, if the node still has one. Blocks. */
+    Configuration lastWith(int group) throws IOException {
+        Configuration last = EpochRecords.newestWith(host.disk(), group, group);
+        last = last == null ? EpochRecords.newestWith(host.disk(), 0, group) : last;
+        return last == null ? epochs.first() : last;
+    }
+
     /** Before any log is opened. Blocks. */
-    void eraseLeftovers(Configuration newest) throws IOException {
-        Disk disk = host.disk();
-        SortedSet<Integer> found = new TreeSet<>(disk.groups());
-        found.addAll(StoredGroups.in(disk.store()));
-        for (int group : found.stream().filter(newest::hasRemoved).toList()) {
-            Configuration last = EpochRecords.newestWith(disk, group, group);
-            last = last == null ? EpochRecords.newestWith(disk, 0, group) : last;
-            if (emptiesStore(group, last == null ? epochs.first() : last)) {
-                StoredGroups.erase(disk, group);
-                removeFiles(group);
-            }
+    void eraseAtStart(int group) throws IOException {
+        if (emptiesStore(group, lastWith(group))) {
+            StoredGroups.erase(host.disk(), group);
+            removeFiles(group);
         }
     }
 
     /**
-     * While the node runs. Completes also after a failure.
+     * While the node runs, when the group's state machine is no longer called. Completes also after a failure.
      *
-     * @param stopped its state machine is no longer called
      * @param last has the group
      * @param waiting may wait for the disk and for the program's code
+     * @param erasesLog runs its argument when the log is erased
      */
-    CompletableFuture<Void> erase(GroupParts stopped, Configuration last, Loop waiting) {
+    CompletableFuture<Void> erase(int group, Configuration last, Loop waiting, Consumer<Runnable> erasesLog) {
         CompletableFuture<Void> erased = new CompletableFuture<>();
         Runnable files = () -> {
-            removeFiles(stopped.id);
+            removeFiles(group);
             erased.complete(null);
         };
         waiting.execute(() -> {
-            if (emptiesStore(stopped.id, last)) {
-                stopped.loop.execute(() -> stopped.node.writer().erase(stopped.log, () -> waiting.execute(files)));
+            if (emptiesStore(group, last)) {
+                erasesLog.accept(() -> waiting.execute(files));
             } else {
                 erased.complete(null);
             }

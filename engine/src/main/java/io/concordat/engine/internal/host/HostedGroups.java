@@ -245,29 +245,34 @@ public final class HostedGroups {
      * when group 0 has entered the epoch. So while its log is intact and in an earlier one, they have promised nothing.
      */
     private void addGroups(EpochHistory next, boolean stateLost, Runnable then) throws IOException {
-        List<CompletableFuture<Void>> recorded = new ArrayList<>();
-        for (GroupDefinition group :
-                Objects.requireNonNull(next.configuration()).groups()) {
+        for (int id : opener.ahead.keySet()) {
+Configuration last = hasRemoved(id) ? opener.ahead.remove(id) : null;
+if (last != null) { removed.discard(id, last, opener.forErasure(id, node.incarnations().starts())); }
+}
+List<CompletableFuture<Void>> recorded = new ArrayList<>();
+        Configuration with = Objects.requireNonNull(next.configuration());
+for (GroupDefinition group : with.groups()) {
             if (!groups.containsKey(group.id()) && !hasRemoved(group.id())) {
                 OpenedGroup opened = opener.unbegun(
                         group,
                         next.forGroup(group.id(), group.since()),
                         node.incarnations().starts(),
                         !stateLost);
-                recorded.add(add(opened));
+                opener.ahead.remove(group.id());
+recorded.add(add(opened, with));
             }
         }
         CompletableFuture<Void> unused = CompletableFuture.allOf(recorded.toArray(CompletableFuture[]::new))
                 .thenRun(then);
     }
 
-    private synchronized CompletableFuture<Void> add(OpenedGroup opened) {
+    private synchronized CompletableFuture<Void> add(OpenedGroup opened, Configuration with) {
         CompletableFuture<Void> recorded = new CompletableFuture<>();
         if (closed) {
             return recorded;
         }
         if (hasRemoved(opened.definition().id())) {
-            // Within the last moment. The next start erases its empty files.
+            removed.discard(opened.definition().id(), with, opened.log().log());
             return CompletableFuture.completedFuture(null);
         }
         GroupHost group = new GroupHost(node, idle, opened, owner);

@@ -1,5 +1,9 @@
 package io.concordat.engine.internal.host;
 
+import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.change.GroupDefinition;
+import java.util.function.Consumer;
 import io.concordat.change.Configuration;
 import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.engine.internal.group.GroupHost;
@@ -38,23 +42,36 @@ final class RemovedGroups {
     /** {@code group} is part of {@code last}, and not of {@code epoch}. */
     synchronized void stop(GroupHost group, Configuration last, long epoch) {
         LOG.info("group {}: it was removed from the cluster, and this node deletes its data", group.name());
+        GroupParts parts = group.parts;
+        add(parts.id, last, group.remove(epoch), then -> parts.loop.execute(() -> node.writer().erase(parts.log, then)));
+    }
+
+    /** For a group that is stored and was never started. {@code last}: see {@link GroupEraser#lastWith}. */
+    synchronized void discard(int id, Configuration last, RecordLog log) {
+        add(id, last, CompletableFuture.completedFuture(null), then -> node.writer().erase(log, then));
+    }
+
+    private void add(int id, Configuration last, CompletableFuture<Void> stopped, Consumer<Runnable> erasesLog) {
         CompletableFuture<Void> due = new CompletableFuture<>();
         CompletableFuture<Void> erased =
-                CompletableFuture.allOf(group.remove(epoch), due).thenCompose(both -> erase(group, last));
-        Leaving one = new Leaving(group.parts.id, group.name(), due, erased);
+                CompletableFuture.allOf(stopped, due).thenCompose(both -> erase(id, last, erasesLog));
+        Leaving one = new Leaving(id, last.group(id).map(GroupDefinition::name).orElse(""), due, erased);
         leaving.add(one);
         CompletableFuture<Void> unused = erased.thenRun(() -> forget(one));
     }
 
     /** The program may close its stores after the node, so nothing begins then. */
-    private synchronized CompletableFuture<Void> erase(GroupHost group, Configuration last) {
-        if (closed) {
-            return new CompletableFuture<>();
-        }
+    private synchronized CompletableFuture<Void> erase(int id, Configuration last, Consumer<Runnable> erasesLog) {
+        return closed
+                ? new CompletableFuture<>()
+                : eraser.erase(id, last, loop(), erasesLog);
+    }
+
+    private Loop loop() {
         if (loop == null) {
             loop = node.setup().runtime().newPooledLoop("erase");
         }
-        return eraser.erase(group.parts, last, loop);
+        return loop;
     }
 
     private synchronized void forget(Leaving one) {

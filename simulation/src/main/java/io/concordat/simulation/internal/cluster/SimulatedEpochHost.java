@@ -1,5 +1,7 @@
 package io.concordat.simulation.internal.cluster;
 
+import io.concordat.api.StateMachine;
+import java.util.function.Supplier;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
@@ -162,8 +164,19 @@ final class SimulatedEpochHost implements EpochHost {
                 .toList();
         TreeMap<String, List<String>> machines = new TreeMap<>();
         IntStream.range(0, Machines.GROUPS).forEach(group -> machines.put(Configurations.name(group), builds));
-        return new Abilities(Revisions.NEWEST, new TreeMap<>(), machines);
+        machines.put(Configurations.TYPE, builds);
+return new Abilities(Revisions.NEWEST, new TreeMap<>(), machines);
     }
+
+/** The first step of erasing a group. A restart erases what its files say was removed. */
+@Override
+public Supplier<StateMachine> machinesOfRemoved(GroupDefinition group, Configuration last) {
+incarnation.effect();
+if (node.host().isPresent() && !world.byzantine.contains(node.number)) {
+world.decisions.erases(node.number, group.id(), node.monitor.image().epoch());
+}
+return node.machines(group.id());
+}
 
     @Override
     public int electionTurns() {

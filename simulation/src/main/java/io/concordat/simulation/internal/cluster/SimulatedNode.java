@@ -140,7 +140,7 @@ public final class SimulatedNode {
     }
 
     private Stream<ReplicaMonitor> hosted() {
-        return monitors.stream().limit(world.decisions.newest().groups().size());
+        return world.decisions.newest().groups().stream().map(group -> monitor(group.id()));
     }
 
     /** In the newest epoch. */
@@ -195,7 +195,7 @@ public final class SimulatedNode {
     }
 
     public boolean undetectedRollback() {
-        return monitors.stream().anyMatch(ReplicaMonitor::undetectedRollback);
+        return hosted().anyMatch(ReplicaMonitor::undetectedRollback);
     }
 
     /** Whether its files of epoch 0 differ from those of the others. */
@@ -209,12 +209,16 @@ public final class SimulatedNode {
     }
 
     public boolean hasDamagedState() {
-        return monitors.stream()
-                .map(each -> each.damage)
+        return hosted().map(each -> each.damage)
                 .anyMatch(each -> each.pending() || each.present() != 0 || each.outvoted());
     }
 
-    /** Whether its transport lets {@code other} connect. */
+    /** The removed groups of which its disk still has a file or a record. */
+public List<Integer> leftovers() {
+return disk.groups().stream().filter(world.decisions.newest()::hasRemoved).toList();
+}
+
+/** Whether its transport lets {@code other} connect. */
     boolean admits(int other) {
         return epochs != null && epochs.admits(other);
     }

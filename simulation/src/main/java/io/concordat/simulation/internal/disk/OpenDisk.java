@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.disk;
 
+import java.util.SortedSet;
 import io.concordat.api.View.Visitor;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.Completion;
@@ -53,6 +54,18 @@ public final class OpenDisk implements Disk {
     }
 
     @Override
+public SortedSet<Integer> groups() { return disk.groupsWithFiles(); }
+
+@Override
+public void remove(int group) throws IOException {
+mustBeOpen();
+incarnation.effect();
+disk.removeFolder(group);
+incarnation.effect();
+disk.removeSlots(group);
+}
+
+@Override
     public boolean shortOfSpace() {
         return disk.faults().low || disk.faults().full;
     }

@@ -1,5 +1,8 @@
 package io.concordat.simulation.internal.disk;
 
+import io.concordat.bytes.ByteWriter;
+import java.util.TreeSet;
+import java.util.SortedSet;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.InMemoryFolder;
 import io.concordat.engine.disk.KeyValueStore.Change;
@@ -165,7 +168,28 @@ public final class SimulatedDisk {
         return file != null && file.keepsSince(time);
     }
 
-    SlotContents slots(int group) {
+    /** The groups that have a file or a record. */
+public SortedSet<Integer> groups() {
+SortedSet<Integer> groups = groupsWithFiles();
+for (Bytes key = contents.seen().ceilingKey(Bytes.EMPTY); key != null; ) {
+int group = (int) (key.u64(0) >>> Integer.SIZE);
+groups.add(group);
+key = contents.seen().ceilingKey(new ByteWriter(4).u32(group + 1).toBytes());
+}
+return groups;
+}
+
+SortedSet<Integer> groupsWithFiles() {
+SortedSet<Integer> groups = new TreeSet<>(slots.keySet());
+groups.addAll(folders.keySet());
+return groups;
+}
+
+void removeFolder(int group) { folders.remove(group); }
+
+void removeSlots(int group) { slots.remove(group); }
+
+SlotContents slots(int group) {
         return slots.computeIfAbsent(group, g -> new SlotContents(++lastFileId));
     }
 

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.faults;
 
+import io.concordat.change.GroupDefinition;
 import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.GroupLimits;
@@ -116,7 +117,7 @@ public final class DifferingMembers {
                     node,
                     cluster.changes.idleGroups()
                             ? 0
-                            : context.random.below(newest.groups().size()));
+                            : newest.groups().get(context.random.below(newest.groups().size())).id());
         }
     }
 
@@ -178,7 +179,7 @@ public final class DifferingMembers {
     }
 
     private IntStream groups() {
-        return IntStream.range(0, cluster.epochs.newest().groups().size());
+        return cluster.epochs.newest().groups().stream().mapToInt(GroupDefinition::id);
     }
 
     private Stream<StateDamage> everyDamage() {

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.faults;
 
+import io.concordat.change.GroupDefinition;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.ByteWriter;
@@ -87,11 +88,11 @@ public final class InvalidChanges {
 
     private void sendAny() {
         Flaw flaw = Flaw.values()[random.below(Flaw.values().length)];
-        int groups = cluster.epochs.newest().groups().size();
+        List<GroupDefinition> groups = cluster.epochs.newest().groups();
         int group =
                 switch (flaw) {
-                    case CUT_OFF, WRONG_GROUP -> random.below(groups);
-                    case UNCERTIFIED_CONFIGURATION, CERTIFICATE_WITHOUT_QUORUM -> groups - 1;
+                    case CUT_OFF, WRONG_GROUP -> groups.get(random.below(groups.size())).id();
+                    case UNCERTIFIED_CONFIGURATION, CERTIFICATE_WITHOUT_QUORUM -> groups.get(groups.size() - 1).id();
                     default -> SimulatedWorld.GROUP;
                 };
         Configuration present = cluster.decisions.present(group);

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.faults;
 
+import io.concordat.change.internal.GroupRegistry;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class NextConfigurations {
     private static final int MOST_VOTERS = 5;
     private static final int MOST_LEARNERS = 2;
+private static final long INDEXES_OF_A_GROUP = 1_000_000;
     private static final int LEAST_PBFT_VOTERS = 4;
 
     private static final List<Map.Entry<String, List<String>>> SETTINGS = List.of(
@@ -64,6 +66,7 @@ final class NextConfigurations {
             case SWITCH_PROTOCOL -> otherProtocol(present);
             case NEW_VERSION -> version(present).withRevision(Revisions.NEWEST);
             case ADD_GROUP -> group(present);
+case REMOVE_GROUP -> withoutGroups(present);
         };
     }
 
@@ -189,16 +192,45 @@ final class NextConfigurations {
     private Configuration version(Configuration present) {
         GroupDefinition group = any(present.groups());
         int build = Configurations.build(group) + 1;
-        return build < Configurations.BUILDS
-                ? present.withGroup(Configurations.group(group.id(), build, group.since()))
-                : setting(present);
+        if (build >= Configurations.BUILDS) {
+            return setting(present);
+        }
+        return present.typeOf(group).isPresent()
+                ? present.withType(Configurations.TYPE, Integer.toString(build))
+                : present.withGroup(group.with(List.of(), List.of(Integer.toString(build))));
     }
 
+    /** With the first free names, so those of removed groups return. Most have a type if the revision allows it. */
     private Configuration group(Configuration present) {
-        int id = present.groups().size();
-        return id < Machines.GROUPS
-                ? present.withGroup(Configurations.group(id, 0, present.epoch()))
-                : setting(present);
+        boolean typed = present.revision() >= GroupRegistry.REVISION && random.chance(0.7);
+        String version = typed ? present.types().getOrDefault(Configurations.TYPE, "0") : "0";
+        int most = Math.min(random.chance(0.3) ? 2 : 1, cluster.possibleGroups() - 1 - present.lastGroup());
+        List<GroupDefinition> added = new ArrayList<>();
+        for (int slot = 1; slot < Machines.GROUPS && added.size() < most; slot++) {
+            String name = Configurations.name(slot);
+            if (present.group(name).isEmpty()) {
+                int id = present.lastGroup() + 1 + added.size();
+                added.add(new GroupDefinition(id, name, List.of(), List.of(version), present.epoch()));
+            }
+        }
+        if (added.isEmpty()) {
+            return setting(present);
+        }
+        // The clock would give indexes that are too large for the positions of commands.
+        return typed
+                ? present.withType(Configurations.TYPE, version).withGroups(added, Configurations.TYPE, present.groupFloor())
+                : present.withGroups(added, "", present.groupFloor());
+    }
+
+    private Configuration withoutGroups(Configuration present) {
+        if (present.revision() < GroupRegistry.REVISION) {
+            return present.withRevision(Revisions.NEWEST);
+        }
+        List<GroupDefinition> others = present.groups().subList(1, present.groups().size());
+        if (others.isEmpty() || (others.size() < Machines.GROUPS - 1 && random.chance(0.4))) {
+            return group(present);
+        }
+        return present.withoutGroups(random.chance(0.3) ? others : List.of(any(others)), present.groupFloor() + INDEXES_OF_A_GROUP);
     }
 
     private boolean tolerable(Roster roster) {

@@ -1,5 +1,8 @@
 package io.concordat.simulation.internal.invariants;
 
+import java.util.Optional;
+import java.util.stream.LongStream;
+import io.concordat.bytes.Hash;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
@@ -46,6 +49,11 @@ public final class EpochInvariants {
 
     private static final class Group {
         final TreeMap<Long, End> ends = new TreeMap<>();
+LogTail beginning = LogTail.EMPTY;
+
+/** The removed groups that had its name. */
+List<Group> namesakes = List.of();
+
         long epoch;
         long index;
         long clusterNanos;
@@ -92,7 +100,7 @@ public final class EpochInvariants {
     /** The entry before the first one of {@code epoch}. */
     public LogTail boundary(int group, long epoch) {
         End before = end(group, epoch - 1);
-        return before == null ? LogTail.EMPTY : before.boundary;
+        return before == null ? group(group).beginning : before.boundary;
     }
 
     /** The last index of {@code epoch}; {@link Long#MAX_VALUE} while it goes on. */
@@ -142,6 +150,10 @@ public final class EpochInvariants {
             return false;
         }
         group.index = entry.index();
+for (Group earlier : group.namesakes) {
+checks.require(entry.index() > earlier.index, "names-begin-anew",
+() -> "group " + id + " commits entry " + entry.index() + ", and a removed group with its name has reached " + earlier.index);
+}
         group.clusterNanos = Math.max(group.clusterNanos, entry.batch().proposedNanos());
         for (Bundle bundle : entry.batch().bundles()) {
             Configuration next = bundle.isChange() ? successor(id, configuration(epoch), bundle) : null;
@@ -173,8 +185,7 @@ public final class EpochInvariants {
         Roster roster = present.roster();
         if (change instanceof Change.Adoption adoption) {
             GroupContext deciding = new GroupContext(cluster, 0, present.epoch());
-            return group != 0
-                    && adoption.certificate().violation(deciding, roster, verifier) == null
+            return group != 0 && adoption.next().group(group).isPresent() && adoption.certificate().violation(deciding, roster, verifier) == null
                     && adoption.certificate()
                             .handover()
                             .configuration()
@@ -203,8 +214,7 @@ public final class EpochInvariants {
                 requests.stream().anyMatch(request -> request.test(present, next)),
                 "change-was-asked-for",
                 () -> "no administrator has asked for " + next);
-        present.groups()
-                .forEach(other -> checks.require(
+        present.groups().stream().filter(other -> !next.hasRemoved(other.id())).forEach(other -> checks.require(
                         group(other.id()).epoch >= present.epoch(),
                         "groups-stay-together",
                         () -> "group 0 decides " + next + " while group " + other.id() + " is in epoch "
@@ -213,8 +223,27 @@ public final class EpochInvariants {
         next.clients().forEach(client -> laterClients.add(client.key()));
         next.groups().stream()
                 .filter(added -> added.since() == next.epoch())
-                .forEach(added -> group(added.id()).epoch = next.epoch());
-    }
+                .forEach(added -> begins(added, next));
+}
+
+private void begins(GroupDefinition added, Configuration in) {
+Group group = group(added.id());
+checks.require(group.index == 0, "names-begin-anew", () -> "the number of group " + added.id() + " is used again");
+group.epoch = in.epoch();
+long floor = in.floorOf(added);
+if (floor > 0) {
+group.beginning = new LogTail(0, floor, Hash.of(new GroupContext(cluster, added.id(), in.epoch()).prefix()));
+}
+group.namesakes = LongStream.range(0, in.epoch())
+.mapToObj(epoch -> configuration(epoch).group(added.name()))
+.flatMap(Optional::stream).map(earlier -> group(earlier.id())).distinct().toList();
+}
+
+/** A running node begins to erase a group. A restart must not run that group again. */
+public void erases(int node, int group, long syncedEpoch) {
+checks.require(configuration(syncedEpoch).hasRemoved(group), "erased-after-entry",
+() -> "node " + node + " erases group " + group + ", and its disk is in epoch " + syncedEpoch);
+}
 
     /** {@code node} has accepted a certificate. Each epoch has one end and one successor. */
     public void certified(int node, Handover handover) {

@@ -39,7 +39,7 @@ public final class ExecutionInvariants {
     private long pausedUntil;
     private long newestExecuted;
     private double leastAhead = Double.POSITIVE_INFINITY;
-    private final List<List<Executed>> results = new ArrayList<>();
+    private final Map<Long, List<Executed>> results = new HashMap<>();
 
     private record Executed(Bytes command, long clusterNanos, Bytes result, int node) {}
 
@@ -250,10 +250,7 @@ public final class ExecutionInvariants {
 
     /** All replicas find the same command and cluster time at a position and compute the same result. */
     public void result(int node, CommandPosition position, Bytes command, long clusterNanos, Bytes result) {
-        while (results.size() <= position.index()) {
-            results.add(new ArrayList<>(1));
-        }
-        List<Executed> here = results.get((int) position.index());
+        List<Executed> here = results.computeIfAbsent(position.index(), index -> new ArrayList<>(1));
         Executed executed = new Executed(command, clusterNanos, result, node);
         if (position.offset() == here.size()) {
             here.add(executed);
@@ -280,9 +277,7 @@ public final class ExecutionInvariants {
 
     /** The result of the command at a position; null when no replica has executed it. */
     public @Nullable Bytes resultAt(CommandPosition position) {
-        List<Executed> here = position.index() >= 0 && position.index() < results.size()
-                ? results.get((int) position.index())
-                : List.of();
+        List<Executed> here = results.getOrDefault(position.index(), List.of());
         return position.offset() >= 0 && position.offset() < here.size() ? here.get(position.offset()).result : null;
     }
 

@@ -32,7 +32,7 @@ public final class ReplicationInvariants {
     private final int nodes;
     private final PromiseRules promises;
     private final TreeMap<Long, Integer> leaders = new TreeMap<>();
-    private final List<List<Known>> entries = new ArrayList<>();
+    private final Map<Long, List<Known>> entries = new HashMap<>();
     private final EntryTable committed = new EntryTable();
     private final TreeMap<Integer, EntryTable> synced = new TreeMap<>();
     /** Only looked up. */
@@ -124,10 +124,7 @@ public final class ReplicationInvariants {
      * hashes mean equal prefixes.
      */
     public void appended(int node, long index, long term, Hash hash) {
-        while (entries.size() <= index) {
-            entries.add(new ArrayList<>(1));
-        }
-        List<Known> here = entries.get((int) index);
+        List<Known> here = entries.computeIfAbsent(index, first -> new ArrayList<>(1));
         Known known = here.stream().filter(k -> k.term == term).findFirst().orElse(null);
         if (known == null) {
             here.add(new Known(term, hash, node));

@@ -18,7 +18,9 @@ public enum ChangeKind {
     ROTATE_KEY,
     SWITCH_PROTOCOL,
     NEW_VERSION,
-    ADD_GROUP;
+    ADD_GROUP,
+/** Later groups get its name. */
+REMOVE_GROUP;
 
     private final String word = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
@@ -40,7 +42,8 @@ public enum ChangeKind {
         } else if (!before.equals(after)) {
             kind = voters > 0 ? PROMOTE : ROTATE_KEY;
         } else if (!present.groups().equals(next.groups())) {
-            kind = next.groups().size() > present.groups().size() ? ADD_GROUP : NEW_VERSION;
+            int groups = next.groups().size() - present.groups().size();
+kind = groups < 0 ? REMOVE_GROUP : next.lastGroup() > present.lastGroup() ? ADD_GROUP : NEW_VERSION;
         } else if (!present.clients().equals(next.clients())) {
             kind = CHANGE_CLIENT;
         } else if (!present.settings().equals(next.settings())) {

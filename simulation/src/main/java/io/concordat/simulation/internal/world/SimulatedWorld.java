@@ -78,7 +78,7 @@ public abstract class SimulatedWorld implements VirtualTime.Observer {
     public SimulatedWorld(SimulationPlan plan, long seed) {
         this.plan = plan;
         this.changes = SeededChanges.draw(plan, seed);
-        this.machines = Machines.of(plan, changes.any());
+        this.machines = Machines.of(plan, changes);
         this.limits = SeededSettings.limits(plan, seed, changes.any());
         this.services = SeededSettings.services(plan, seed);
         this.random = new SeededRandom(seed);
@@ -90,7 +90,7 @@ public abstract class SimulatedWorld implements VirtualTime.Observer {
         Checks checks = new Checks(time::now);
         this.decisions = new EpochInvariants(checks, context.cluster(), plan.signatures.verifier(), this::first);
         this.certificates = new CertificateInvariants(checks, decisions, plan.signatures.verifier());
-        for (int group = 0; group < (changes.any() ? Machines.GROUPS : changes.groups()); group++) {
+        for (int group = 0; group < machines.groups(); group++) {
             groups.add(new Invariants(checks, time::now, plan.workload.model().get()));
         }
         this.invariants = groups.get(GROUP);
