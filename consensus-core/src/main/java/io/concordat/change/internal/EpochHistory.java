@@ -28,19 +28,21 @@ public final class EpochHistory {
     /** Bounds the work that one update causes. */
     public static final int UPDATE_SIGNATURES = 256;
 
-    private final Bytes cluster;
+    /** A log may still hold entries of the last epochs. */
+private static final int UNPACKED = 2;
+
+private final Bytes cluster;
     private final Roster first;
     private final int group;
     private final long since;
     private final long floor;
-    private final List<HandoverCertificate> certificates;
+    private final List<KeptCertificate> certificates;
     private final @Nullable Configuration configuration;
 
     private EpochHistory(
             EpochHistory of,
             int group,
-            long since,
-            List<HandoverCertificate> certificates,
+            long since, List<KeptCertificate> certificates,
             @Nullable Configuration configuration) {
         this.cluster = of.cluster;
         this.first = of.first;
@@ -115,16 +117,15 @@ public final class EpochHistory {
 
     /** {@code epoch} is at most {@link #epoch()}. */
     public Roster roster(long epoch) {
-        return epoch == 0 ? first : into(epoch).handover().next();
+        return epoch == 0 ? first : certificates.get(Math.toIntExact(epoch - 1)).next();
     }
 
     /** The certificate that begins {@code epoch}, which is 1 to {@link #epoch()}. */
     public HandoverCertificate into(long epoch) {
-        return certificates.get(Math.toIntExact(epoch - 1));
+        return certificates.get(Math.toIntExact(epoch - 1)).certificate();
     }
 
-    public List<HandoverCertificate> certificates() {
-        return certificates;
+    public List<HandoverCertificate> certificates() { return certificates.stream().map(KeptCertificate::certificate).toList();
     }
 
     public GroupContext context(long epoch) {
@@ -174,7 +175,7 @@ public final class EpochHistory {
 
     /** All of it, for a file. */
     public EpochUpdate whole() {
-        return new EpochUpdate(certificates, configuration);
+        return new EpochUpdate(certificates(), configuration);
     }
 
     /**
@@ -183,7 +184,7 @@ public final class EpochHistory {
      * @throws MalformedException for a forged certificate or configuration
      */
     public EpochHistory extend(EpochUpdate update, Verifier verifier) throws MalformedException {
-        List<HandoverCertificate> all = new ArrayList<>(certificates);
+        List<KeptCertificate> all = new ArrayList<>(certificates);
         Roster voters = roster();
         for (HandoverCertificate next : update.certificates()) {
             long epoch = all.size();
@@ -193,37 +194,21 @@ public final class EpochHistory {
                 if (wrong != null) {
                     throw new MalformedException("the certificate of epoch " + (epoch + 1) + " is invalid: " + wrong);
                 }
-                HandoverCertificate kept = sharing(next, voters);
-                all.add(kept);
-                voters = kept.handover().next();
+                KeptCertificate kept = KeptCertificate.of(next, voters);
+all.add(kept);
+voters = kept.next();
+// Those of group 0 are passed on whole, and the groups that began later share them.
+int old = all.size() - 1 - UNPACKED;
+if (group != 0 && old >= since) { all.set(old, all.get(old).packed()); }
             }
         }
         Configuration offered = update.configuration();
         if (offered == null || offered.epoch() != all.size() || all.isEmpty()) {
             return all.size() == epoch() ? this : new EpochHistory(this, group, since, all, null);
         }
-        if (!offered.digest().equals(all.get(all.size() - 1).handover().configuration())) {
+        if (!offered.digest().equals(all.get(all.size() - 1).certificate().handover().configuration())) {
             throw new MalformedException("the configuration of epoch " + all.size() + " is not the certified one");
         }
         return offered.equals(configuration) ? this : new EpochHistory(this, group, since, all, offered);
-    }
-
-    /** Each group keeps all its certificates, and most of them repeat the members of the one before. */
-    private HandoverCertificate sharing(HandoverCertificate certificate, Roster before) {
-        Handover own = certificate.handover();
-        GroupContext ended =
-                new GroupContext(cluster, own.ended().group(), own.ended().epoch());
-        return own.next().equals(before)
-                ? new HandoverCertificate(
-                        new Handover(
-                                ended,
-                                own.index(),
-                                own.hash(),
-                                own.clusterNanos(),
-                                before,
-                                own.configuration(),
-                                own.ready()),
-                        certificate.signatures())
-                : certificate;
     }
 }

@@ -48,7 +48,12 @@ final class EpochEnding {
         return exchange.known().epoch() == epoch() && (own != null || decided.epoch() > epoch());
     }
 
-    /** Sends again what may have been lost. */
+    /** Whether this replica has yet to submit what group 0 has decided. */
+boolean isToBegin(EpochHistory decided) {
+return own == null && adoption == null && replica.context.groupId() != 0 && decided.epoch() == epoch() + 1;
+}
+
+/** Sends again what may have been lost. */
     void repeat(EpochHistory decided) {
         signatures.forgive();
         if (own != null) {

@@ -1,0 +1,84 @@
+package io.concordat.simulation;
+
+import static io.concordat.simulation.ScriptedChanges.TIMEOUT;
+import static io.concordat.simulation.ScriptedChanges.plan;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.plan.ChangeKind;
+import io.concordat.simulation.internal.plan.HandoverStep;
+import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import io.concordat.simulation.internal.world.Configurations;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Groups come and go while members crash. Healing checks that nothing of a removed group is left. */
+@Tag("slow")
+class RemovedGroupsTest {
+    private static ScriptedChanges withOneTenant(String protocol) {
+        ScriptedChanges script = ScriptedChanges.withGroups(
+                plan(protocol).with(plan -> plan.changes = Set.of(ChangeKind.REMOVE_GROUP)), 1);
+        script.change(next -> created(next.withType(Configurations.TYPE, "0")));
+        script.pass(1_000);
+        return script;
+    }
+
+    private static Configuration created(Configuration next) {
+        GroupDefinition group = new GroupDefinition(next.lastGroup() + 1, "acme", List.of(), List.of("0"), next.epoch());
+        return next.withGroups(List.of(group), Configurations.TYPE, next.groupFloor());
+    }
+
+    private static Configuration removed(Configuration next) {
+        return next.withoutGroups(next.group("acme").stream().toList(), next.groupFloor() + 100_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void oneMemberIsAwayAndTheOthersLoseTheirPowerWhileANameReturns(String protocol) {
+        ScriptedChanges script = withOneTenant(protocol);
+        SimulatedNode away = script.cluster.node(3);
+        away.crash();
+        script.change(RemovedGroupsTest::removed);
+        script.change(RemovedGroupsTest::created);
+        script.pass(1_000);
+        script.atFirst(
+                HandoverStep.SETTLING,
+                first -> script.cluster.time.after(0, null, Activity.FAULT, () -> {
+                    script.administrator.kill();
+                    script.cluster.nodes.forEach(SimulatedNode::cutPower);
+                }));
+        CompletableFuture<?> unused = script.administrator.change(RemovedGroupsTest::removed, TIMEOUT);
+        script.until("the power is cut", () -> !script.cluster.node(1).up());
+        assertThat(script.cluster.node(1).leftovers()).containsExactly(2);
+        assertThat(away.leftovers()).containsExactly(1);
+        script.cluster.nodes.forEach(SimulatedNode::start);
+        script.change(RemovedGroupsTest::created);
+        script.heals();
+    }
+
+    @Test
+    void aGroupThatAMemberHasOnlyBegunToAddIsErasedWithoutAnotherRestart() {
+        ScriptedChanges script = withOneTenant("raft");
+        script.change(RemovedGroupsTest::removed);
+        SimulatedNode node = script.cluster.node(3);
+        CompletableFuture<?> creation = script.administrator.change(RemovedGroupsTest::created, TIMEOUT);
+        long deadline = script.cluster.time.now() + TIMEOUT.toNanos();
+        while (!node.disk.groups().contains(2) && script.cluster.time.now() < deadline) {
+            script.cluster.time.runUntil(script.cluster.time.now() + 20_000);
+        }
+        node.crash();
+        script.await(creation);
+        script.change(RemovedGroupsTest::removed);
+        script.renew();
+        assertThat(node.leftovers()).contains(2);
+        node.start();
+        script.heals();
+    }
+}
