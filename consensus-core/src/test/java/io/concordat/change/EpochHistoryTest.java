@@ -67,6 +67,17 @@ class EpochHistoryTest {
     }
 
     @Test
+    void oldCertificatesOfAGroupStillConvinceAMemberThatIsFarBehind() throws Exception {
+        EpochHistory first = extend(origin, one, certificate(0, one, 1, 2)).forGroup(7, 1);
+        EpochHistory ahead = first;
+        for (Configuration next = two; next.epoch() < 9; next = next.next()) {
+            ahead = extend(ahead, next, certificate(7, next, 2, 3));
+        }
+        assertThat(ahead.into(2)).isEqualTo(certificate(7, two, 2, 3));
+        assertThat(first.extend(ahead.after(1), VERIFIER).epoch()).isEqualTo(8);
+    }
+
+    @Test
     void aLongHistoryArrivesInPartsAndAGapIsNotBridged() throws Exception {
         List<HandoverCertificate> all = new ArrayList<>();
         Configuration newest = zero;

@@ -22,7 +22,8 @@ class GroupRulesTest {
     private static Configuration tenants(Configuration next, long floor, int firstId, String... names) {
         return next.withGroups(
                 IntStream.range(0, names.length)
-                        .mapToObj(i -> new GroupDefinition(firstId + i, names[i], List.of(), List.of("1"), next.epoch()))
+                        .mapToObj(
+                                i -> new GroupDefinition(firstId + i, names[i], List.of(), List.of("1"), next.epoch()))
                         .toList(),
                 "tenant",
                 floor);
@@ -35,8 +36,11 @@ class GroupRulesTest {
     @Test
     void onlyNewCodeNeedsAllVoters() {
         assertThat(ChangeRules.needsAllVoters(plain, registered)).isTrue();
-        assertThat(ChangeRules.needsAllVoters(two, two.next().withType("tenant", "2"))).isTrue();
-        assertThat(ChangeRules.needsAllVoters(two, two.next().withGroup(new GroupDefinition(3, "own", List.of(), List.of("1"), 3)))).isTrue();
+        assertThat(ChangeRules.needsAllVoters(two, two.next().withType("tenant", "2")))
+                .isTrue();
+        assertThat(ChangeRules.needsAllVoters(
+                        two, two.next().withGroup(new GroupDefinition(3, "own", List.of(), List.of("1"), 3))))
+                .isTrue();
         assertThat(ChangeRules.needsAllVoters(registered, two)).isFalse();
         assertThat(ChangeRules.needsAllVoters(two, one)).isFalse();
         assertThat(ChangeRules.violation(registered, two)).isNull();
@@ -46,17 +50,22 @@ class GroupRulesTest {
     @Test
     void aNameReturnsWithANewNumberAndAboveTheOldIndexes() {
         assertThat(one.hasRemoved(2)).isTrue();
-        assertThat(ChangeRules.violation(one, tenants(one.next(), 500, 2, "globex"))).contains("not used again");
-        assertThat(ChangeRules.violation(one, tenants(one.next(), 499, 3, "globex"))).contains("after index 500");
-        assertThat(ChangeRules.violation(one, tenants(one.next(), 500, 3, "globex"))).isNull();
+        assertThat(ChangeRules.violation(one, tenants(one.next(), 500, 2, "globex")))
+                .contains("not used again");
+        assertThat(ChangeRules.violation(one, tenants(one.next(), 499, 3, "globex")))
+                .contains("after index 500");
+        assertThat(ChangeRules.violation(one, tenants(one.next(), 500, 3, "globex")))
+                .isNull();
     }
 
     @Test
     void theFirstGroupStaysAndEveryGroupKeepsItsType() {
         assertThat(ChangeRules.violation(two, without(two.next(), "main"))).contains("cannot be removed");
         GroupDefinition acme = two.group("acme").orElseThrow();
-        assertThat(ChangeRules.violation(two, two.next().withGroups(List.of(acme), "", 0))).contains("keeps its type");
-        assertThat(ChangeRules.violation(two, two.next().withGroup(acme.with(List.of(), List.of("2"))))).contains("the version of its type");
+        assertThat(ChangeRules.violation(two, two.next().withGroups(List.of(acme), "", 0)))
+                .contains("keeps its type");
+        assertThat(ChangeRules.violation(two, two.next().withGroup(acme.with(List.of(), List.of("2")))))
+                .contains("the version of its type");
         assertThatThrownBy(() -> two.withoutType("tenant")).hasMessageContaining("still has groups");
         assertThat(without(one, "acme").withoutType("tenant").types()).isEmpty();
     }
@@ -64,7 +73,8 @@ class GroupRulesTest {
     @Test
     void membersOfTheReleaseBeforeNeverSeeATypeOrARemoval() {
         Configuration old = plain.withRevision(4).withGroup(new GroupDefinition(1, "own", List.of(), List.of("1"), 0));
-        assertThat(ChangeRules.violation(old, old.next().withType("tenant", "1"))).contains("engine revision 5");
+        assertThat(ChangeRules.violation(old, old.next().withType("tenant", "1")))
+                .contains("engine revision 5");
         assertThat(ChangeRules.violation(old, without(old.next(), "own"))).contains("engine revision 5");
         assertThat(old.encode().toUtf8()).doesNotContain("groups.registry");
     }
@@ -72,7 +82,9 @@ class GroupRulesTest {
     @Test
     void theRightsAndTheLimitOfAGroupEndWithIt() {
         Bytes key = Bytes.wrap(new byte[32]);
-        Configuration restricted = two.withClients(Stream.concat(two.clients().stream(), Stream.of(new EnrolledClient("shop", key, false))).toList())
+        Configuration restricted = two.withClients(
+                        Stream.concat(two.clients().stream(), Stream.of(new EnrolledClient("shop", key, false)))
+                                .toList())
                 .withRights(key, List.of(Right.write("globex", "")))
                 .withSetting(GroupLimits.BY_GROUP, "acme=2MiB, globex=3MiB");
         Configuration again = tenants(without(restricted.next(), "globex").next(), 500, 3, "globex");
@@ -82,7 +94,9 @@ class GroupRulesTest {
 
     @Test
     void aThousandGroupsWithTheLongestNamesFit() throws Exception {
-        String[] names = IntStream.range(0, 1_000).mapToObj(i -> "x".repeat(60) + (1_000 + i)).toArray(String[]::new);
+        String[] names = IntStream.range(0, 1_000)
+                .mapToObj(i -> "x".repeat(60) + (1_000 + i))
+                .toArray(String[]::new);
         Configuration many = tenants(one.next(), RestoreFloor.MOST, 3, names);
         assertThat(ChangeRules.violation(one, many)).isNull();
         Configuration decoded = Configuration.decode(many.encode());

@@ -132,7 +132,8 @@ final class SimulationRun {
 
     private void startClientsOfNewGroups(Configuration configuration) {
         // The client of a group that was removed meanwhile is one with old files.
-while (ofOtherGroups.size() < configuration.lastGroup()) { SimulatedClient client = SimulatedClient.ofGroup(cluster, ofOtherGroups.size() + 1, tally);
+        while (ofOtherGroups.size() < configuration.lastGroup()) {
+            SimulatedClient client = SimulatedClient.ofGroup(cluster, ofOtherGroups.size() + 1, tally);
             ofOtherGroups.add(client);
             client.rest(healing || cluster.changes.idleGroups());
             client.start();
@@ -149,8 +150,11 @@ while (ofOtherGroups.size() < configuration.lastGroup()) { SimulatedClient clien
         main.recover();
         faults.changes().ifPresent(main::changeOnceMore);
         Configuration last = cluster.epochs.newest();
-ofOtherGroups.stream().filter(client -> last.hasRemoved(client.group())).forEach(client -> new Healing(cluster, List.of(client)).awaitRemoval());
-List<Healing> others = ofOtherGroups.stream().filter(client -> !last.hasRemoved(client.group()))
+        ofOtherGroups.stream()
+                .filter(client -> last.hasRemoved(client.group()))
+                .forEach(client -> new Healing(cluster, List.of(client)).awaitRemoval());
+        List<Healing> others = ofOtherGroups.stream()
+                .filter(client -> !last.hasRemoved(client.group()))
                 .map(client -> new Healing(cluster, List.of(client)))
                 .toList();
         others.forEach(Healing::recover);

@@ -31,7 +31,8 @@ class RemovedGroupsTest {
     }
 
     private static Configuration created(Configuration next) {
-        GroupDefinition group = new GroupDefinition(next.lastGroup() + 1, "acme", List.of(), List.of("0"), next.epoch());
+        GroupDefinition group =
+                new GroupDefinition(next.lastGroup() + 1, "acme", List.of(), List.of("0"), next.epoch());
         return next.withGroups(List.of(group), Configurations.TYPE, next.groupFloor());
     }
 

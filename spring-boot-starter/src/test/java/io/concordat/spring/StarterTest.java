@@ -8,6 +8,7 @@ import io.concordat.api.Node;
 import io.concordat.net.SecretFile;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.PortAllocator;
+import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -255,6 +256,18 @@ class StarterTest {
                         Map.of("groups", "sum"),
                         false)
                 .write();
+    }
+
+    @Test
+    void aHostedTypeGetsItsGroupsWhileTheApplicationRuns() throws Exception {
+        new ClusterInit(directory, "raft", 1, List.of("127.0.0.1"), PortAllocator.freeRun(10), Map.of(), false).write();
+        member().withBean(HostedType.class, () -> new HostedType("tenant", name -> new Sum()))
+                .run(context -> {
+                    try (ConcordatAdmin admin = ConcordatAdmin.connect(directory.resolve("admin.toml"))) {
+                        admin.createGroups("tenant", List.of("acme"));
+                    }
+                    assertThat(Sum.add(context.getBean(Node.class), "acme", 5)).isEqualTo(5);
+                });
     }
 
     private ApplicationContextRunner member() {

@@ -116,6 +116,29 @@ class AllGroupsTest {
     }
 
     @Test
+    void groupsOfATypeAreCreatedListedAndRemovedOnlyWithAConfirmation() throws Exception {
+        new ClusterInit(home, "raft", 1, List.of("127.0.0.1"), PortAllocator.freeRun(10), Map.of("tls", "false"), false)
+                .write();
+        nodes.add(Concordat.node(home.resolve("node-1"))
+                .hostType("hall", name -> new Seats(1))
+                .start());
+        run("group create --type shop a").exits(8);
+        run("group create --type hall a b").exits(0);
+        assertThat(run("group remove a").exits(2).error().toString()).contains("not confirmed");
+        assertThat(run("group remove main --yes").exits(2).error().toString()).contains("cannot be removed");
+        assertThat(run("group unregister hall").exits(2).error().toString()).contains("still has groups");
+        assertThat(run("group remove a none --yes").exits(0).object()).containsEntry("removed", List.of("a"));
+        run("group create --type hall a").exits(0);
+        assertThat(run("group ls").exits(0).objects())
+                .extracting(row -> row.get("group") + " " + row.get("number") + " " + row.get("type"))
+                .containsExactly("main 0 null", "b 2 hall", "a 3 hall");
+        nodes.get(0).group("a").submit(Bytes.utf8("seat")).join().orThrow();
+        assertThat(run("status").exits(0).objects()).hasSize(3);
+        nodes.get(0).close();
+        Ran.json("verify", home.resolve("node-1").toString()).exits(0);
+    }
+
+    @Test
     void manyGroupsAreVisitedOnFewConnections(@TempDir Path through) throws Exception {
         List<String> groups = IntStream.range(0, 47).mapToObj(n -> "g" + n).toList();
         Map<String, String> settings = Map.of("groups", String.join(",", groups), "tls", "false");

@@ -29,9 +29,9 @@ public final class EpochHistory {
     public static final int UPDATE_SIGNATURES = 256;
 
     /** A log may still hold entries of the last epochs. */
-private static final int UNPACKED = 2;
+    private static final int UNPACKED = 2;
 
-private final Bytes cluster;
+    private final Bytes cluster;
     private final Roster first;
     private final int group;
     private final long since;
@@ -42,7 +42,8 @@ private final Bytes cluster;
     private EpochHistory(
             EpochHistory of,
             int group,
-            long since, List<KeptCertificate> certificates,
+            long since,
+            List<KeptCertificate> certificates,
             @Nullable Configuration configuration) {
         this.cluster = of.cluster;
         this.first = of.first;
@@ -125,7 +126,8 @@ private final Bytes cluster;
         return certificates.get(Math.toIntExact(epoch - 1)).certificate();
     }
 
-    public List<HandoverCertificate> certificates() { return certificates.stream().map(KeptCertificate::certificate).toList();
+    public List<HandoverCertificate> certificates() {
+        return certificates.stream().map(KeptCertificate::certificate).toList();
     }
 
     public GroupContext context(long epoch) {
@@ -195,18 +197,21 @@ private final Bytes cluster;
                     throw new MalformedException("the certificate of epoch " + (epoch + 1) + " is invalid: " + wrong);
                 }
                 KeptCertificate kept = KeptCertificate.of(next, voters);
-all.add(kept);
-voters = kept.next();
-// Those of group 0 are passed on whole, and the groups that began later share them.
-int old = all.size() - 1 - UNPACKED;
-if (group != 0 && old >= since) { all.set(old, all.get(old).packed()); }
+                all.add(kept);
+                voters = kept.next();
+                // Those of group 0 are passed on whole, and the groups that began later share them.
+                int old = all.size() - 1 - UNPACKED;
+                if (group != 0 && old >= since) {
+                    all.set(old, all.get(old).packed());
+                }
             }
         }
         Configuration offered = update.configuration();
         if (offered == null || offered.epoch() != all.size() || all.isEmpty()) {
             return all.size() == epoch() ? this : new EpochHistory(this, group, since, all, null);
         }
-        if (!offered.digest().equals(all.get(all.size() - 1).certificate().handover().configuration())) {
+        if (!offered.digest()
+                .equals(all.get(all.size() - 1).certificate().handover().configuration())) {
             throw new MalformedException("the configuration of epoch " + all.size() + " is not the certified one");
         }
         return offered.equals(configuration) ? this : new EpochHistory(this, group, since, all, offered);

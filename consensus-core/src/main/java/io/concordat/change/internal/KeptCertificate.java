@@ -25,7 +25,13 @@ sealed interface KeptCertificate {
         Roster next = own.next().equals(before) ? before : own.next();
         return new Whole(new HandoverCertificate(
                 new Handover(
-                        own.ended(), own.index(), own.hash(), own.clusterNanos(), next, own.configuration(), own.ready()),
+                        own.ended(),
+                        own.index(),
+                        own.hash(),
+                        own.clusterNanos(),
+                        next,
+                        own.configuration(),
+                        own.ready()),
                 certificate.signatures()));
     }
 
@@ -38,8 +44,10 @@ sealed interface KeptCertificate {
                 .raw(own.hash().bytes())
                 .u64(own.clusterNanos())
                 .raw(own.configuration().bytes())
-                .list(own.ready().entrySet(), (each, to) -> to.u32(each.getKey()).u64(each.getValue()))
-                .list(whole.signatures().entrySet(), (each, to) -> to.u32(each.getKey()).sized(each.getValue()));
+                .list(own.ready().entrySet(), (each, to) -> to.u32(each.getKey())
+                        .u64(each.getValue()))
+                .list(whole.signatures().entrySet(), (each, to) -> to.u32(each.getKey())
+                        .sized(each.getValue()));
         return new Packed(next(), out.toBytes().compact());
     }
 

@@ -49,11 +49,11 @@ final class EpochEnding {
     }
 
     /** Whether this replica has yet to submit what group 0 has decided. */
-boolean isToBegin(EpochHistory decided) {
-return own == null && adoption == null && replica.context.groupId() != 0 && decided.epoch() == epoch() + 1;
-}
+    boolean isToBegin(EpochHistory decided) {
+        return own == null && adoption == null && replica.context.groupId() != 0 && decided.epoch() == epoch() + 1;
+    }
 
-/** Sends again what may have been lost. */
+    /** Sends again what may have been lost. */
     void repeat(EpochHistory decided) {
         signatures.forgive();
         if (own != null) {

@@ -71,12 +71,12 @@ public final class GroupHost {
     private @Nullable EpochEnding ending;
     private Loop.@Nullable Timer timer;
     /** It waits for its turn to follow a change. */
-private volatile boolean queued;
+    private volatile boolean queued;
 
-/** The epoch for which a client has ended that wait. */
-private volatile long hurriedFor;
+    /** The epoch for which a client has ended that wait. */
+    private volatile long hurriedFor;
 
-private volatile boolean started;
+    private volatile boolean started;
     private volatile boolean stopped;
 
     /** The node. Called on the loops of its groups. */
@@ -86,11 +86,11 @@ private volatile boolean started;
 
         void learned(EpochHistory history);
 
-/** Whether it is the turn of an idle group to follow the decision of group 0. */
-boolean admits(int group);
+        /** Whether it is the turn of an idle group to follow the decision of group 0. */
+        boolean admits(int group);
 
-/** The log of {@code group} is in {@code epoch}. */
-void entered(int group, long epoch);
+        /** The log of {@code group} is in {@code epoch}. */
+        void entered(int group, long epoch);
 
         /** See {@link EpochEntry.Owner#prepare}. */
         void prepare(EpochHistory next, boolean stateLost, Consumer<HostSetup> then);
@@ -185,11 +185,18 @@ void entered(int group, long epoch);
         if (replica != null && replica.context.history().epoch() == 0) {
             parts.firstPeers.announce(links);
         }
-        queued = ends && ending != null && ending.isToBegin(decided) && hurriedFor != decided.epoch() && !owner.admits(parts.id);
-if (ends && ending != null && !queued) { ending.repeat(decided); }
+        queued = ends
+                && ending != null
+                && ending.isToBegin(decided)
+                && hurriedFor != decided.epoch()
+                && !owner.admits(parts.id);
+        if (ends && ending != null && !queued) {
+            ending.repeat(decided);
+        }
         boolean behind = advance();
         timer = parts.loop.schedule(
-                (ends && !queued) || behind ? BUSY_TICK_NANOS : parts.untilNext(IDLE_TICK_NANOS), () -> guarded(this::tick));
+                (ends && !queued) || behind ? BUSY_TICK_NANOS : parts.untilNext(IDLE_TICK_NANOS),
+                () -> guarded(this::tick));
     }
 
     /** Returns whether a later epoch is known than the log is in. */
@@ -360,12 +367,12 @@ if (ends && ending != null && !queued) { ending.repeat(decided); }
     /** On an I/O thread, in order per connection. */
     public void received(ClientConnection client, Frame frame) {
         // A client that knows the next epoch accepts no result of this one.
-if (queued && (frame.kind() == Frame.Kind.BUNDLE || frame.kind() == Frame.Kind.QUERY)) {
-queued = false;
-hurriedFor = owner.decided().epoch();
-wake();
-}
-current.received(client, frame);
+        if (queued && (frame.kind() == Frame.Kind.BUNDLE || frame.kind() == Frame.Kind.QUERY)) {
+            queued = false;
+            hurriedFor = owner.decided().epoch();
+            wake();
+        }
+        current.received(client, frame);
     }
 
     public void closed(ClientConnection client) {
@@ -459,7 +466,7 @@ current.received(client, frame);
                 replica.stop(ErrorCode.LEADERSHIP_LOST, "the node is stopping", () -> {});
             }
             owner.entered(parts.id, start.history().epoch());
-owner.progressed();
+            owner.progressed();
             wake();
         }
     }

@@ -1,13 +1,10 @@
 package io.concordat.engine.internal.host;
 
-import java.util.function.Consumer;
 import io.concordat.api.DurableStore;
 import io.concordat.api.StateMachine;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.internal.context.GroupParts;
 import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineFailure;
@@ -21,6 +18,7 @@ import java.io.IOException;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 

@@ -1,8 +1,5 @@
 package io.concordat.engine.internal.host;
 
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.Set;
-import java.util.Map;
 import io.concordat.batch.GroupContext;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
@@ -36,7 +33,10 @@ import io.concordat.runtime.internal.SideBySide;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,12 +46,11 @@ public final class GroupOpener {
     private final EpochHost epochs;
     private final long incarnation;
 
-/**
- * Stored groups that group 0 has not reached, because the node stopped while it added them or has lost the end of
- * its log. Each comes with {@link GroupEraser#lastWith}. The node may learn of their removal before it hosts them.
- */
-final Map<Integer, Configuration> ahead = new ConcurrentSkipListMap<>();
-
+    /**
+     * Stored groups that group 0 has not reached, because the node stopped while it added them or has lost the end of
+     * its log. Each comes with {@link GroupEraser#lastWith}. The node may learn of their removal before it hosts them.
+     */
+    final Map<Integer, Configuration> ahead = new ConcurrentSkipListMap<>();
 
     public GroupOpener(HostSetup host, EpochHost epochs, long incarnation) {
         this.host = host;
@@ -88,10 +87,13 @@ final Map<Integer, Configuration> ahead = new ConcurrentSkipListMap<>();
         Configuration known = epochs.known().configuration();
         Configuration newest = known != null && known.epoch() > entered.epoch() ? known : entered;
         GroupEraser eraser = new GroupEraser(host, epochs);
-for (int group : epochs instanceof FixedEpoch ? Set.<Integer>of() : eraser.stored()) {
-if (newest.hasRemoved(group)) { eraser.eraseAtStart(group); }
-else if (entered.group(group).isEmpty()) { ahead.put(group, eraser.lastWith(group)); }
-}
+        for (int group : epochs instanceof FixedEpoch ? Set.<Integer>of() : eraser.stored()) {
+            if (newest.hasRemoved(group)) {
+                eraser.eraseAtStart(group);
+            } else if (entered.group(group).isEmpty()) {
+                ahead.put(group, eraser.lastWith(group));
+            }
+        }
         return entered.groups().stream()
                 .filter(group -> !newest.hasRemoved(group.id()))
                 .toList();
@@ -131,12 +133,12 @@ else if (entered.group(group).isEmpty()) { ahead.put(group, eraser.lastWith(grou
     }
 
     /** The log of a group that is not hosted, only to erase it. */
-RecordLog forErasure(int group, Watermark.OwnIncarnations starts) throws StorageException {
-EpochHistory any = new EpochHistory(host.cluster(), epochs.first().roster()).forGroup(group, 0);
-return RecordLog.unbegun(logSetup(any), starts, false).log();
-}
+    RecordLog forErasure(int group, Watermark.OwnIncarnations starts) throws StorageException {
+        EpochHistory any = new EpochHistory(host.cluster(), epochs.first().roster()).forGroup(group, 0);
+        return RecordLog.unbegun(logSetup(any), starts, false).log();
+    }
 
-private SnapshotStore snapshots(GroupDefinition group) throws IOException {
+    private SnapshotStore snapshots(GroupDefinition group) throws IOException {
         return SnapshotStore.open(
                 host.disk().snapshots(group.id()), new StoreCheckpoints(host.cluster(), group.id(), host.self()));
     }

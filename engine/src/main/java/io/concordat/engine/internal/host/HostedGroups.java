@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.host;
 
-import io.concordat.runtime.internal.SideBySide;
 import io.concordat.api.Condition;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
@@ -27,11 +26,11 @@ import io.concordat.protocol.LogWrite;
 import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.SideBySide;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.PeerHello;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -50,13 +49,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostedGroups {
     /** A handover costs about twice as much as an election, which counts three times. */
-private static final int WEIGHT_OF_A_HANDOVER = 6;
+    private static final int WEIGHT_OF_A_HANDOVER = 6;
 
-private final NodeParts node;
+    private final NodeParts node;
     private final IdleGroups idle;
     private final GroupOpener opener;
     final RemovedGroups removed;
-private final HandoverQueue handovers;
+    private final HandoverQueue handovers;
     private final SortedMap<Integer, GroupHost> groups = new ConcurrentSkipListMap<>();
     private final GroupHost.Owner owner = new FromGroups();
     private volatile EpochHistory decided;
@@ -64,7 +63,7 @@ private final HandoverQueue handovers;
     private volatile HostSetup newest;
 
     private volatile long preparedFor;
-private volatile boolean diskFull;
+    private volatile boolean diskFull;
     private boolean closed; // under this
     private long settled; // under this
 
@@ -73,7 +72,7 @@ private volatile boolean diskFull;
         this.idle = idle;
         this.opener = opener;
         this.removed = new RemovedGroups(node);
-this.handovers = new HandoverQueue(Math.max(1, node.epochs().electionTurns() / WEIGHT_OF_A_HANDOVER));
+        this.handovers = new HandoverQueue(Math.max(1, node.epochs().electionTurns() / WEIGHT_OF_A_HANDOVER));
         this.newest = node.setup();
         EpochHistory stored = opened.get(0).known();
         EpochHistory beside = node.epochs().known();
@@ -85,7 +84,7 @@ this.handovers = new HandoverQueue(Math.max(1, node.epochs().electionTurns() / W
             node.epochs().learned(stored);
         }
         opened.forEach(group -> groups.put(group.definition().id(), new GroupHost(node, idle, group, owner)));
-queueHandovers();
+        queueHandovers();
     }
 
     /** Opens every group's log and state. Blocks. {@code failed} stops the node; any thread, any number of times. */
@@ -243,32 +242,52 @@ queueHandovers();
         for (GroupHost group : closed ? List.<GroupHost>of() : groups.values()) {
             if (hasRemoved(group.parts.id)) {
                 groups.remove(group.parts.id);
-                removed.stop(group, before, history.epoch()); } }
-queueHandovers();
-}
+                removed.stop(group, before, history.epoch());
+            }
+        }
+        queueHandovers();
+    }
 
-private void queueHandovers() {
-handovers.begin(groups.values().stream().filter(group -> {
-EpochHistory entered = group.entry.entered();
-return group.parts.id != 0 && entered != null && entered.epoch() < decided.epoch();
-}).map(group -> group.parts.id).toList(), node.now());
-}
+    private void queueHandovers() {
+        handovers.begin(
+                groups.values().stream()
+                        .filter(group -> {
+                            EpochHistory entered = group.entry.entered();
+                            return group.parts.id != 0 && entered != null && entered.epoch() < decided.epoch();
+                        })
+                        .map(group -> group.parts.id)
+                        .toList(),
+                node.now());
+    }
 
     /**
      * Adds the groups that begin with {@code next} or before, and records on disk that they are new here. They start
      * when group 0 has entered the epoch. So while its log is intact and in an earlier one, they have promised nothing.
      */
     private void addGroups(EpochHistory next, boolean stateLost, Runnable then) throws IOException {
-        for (int id : opener.ahead.keySet()) {
-Configuration last = hasRemoved(id) ? opener.ahead.remove(id) : null;
-if (last != null) { removed.discard(id, last, opener.forErasure(id, node.incarnations().starts())); }
-}
-Configuration with = Objects.requireNonNull(next.configuration());
-List<GroupDefinition> added = with.groups().stream().filter(group -> !groups.containsKey(group.id()) && !hasRemoved(group.id())).toList();
-added.forEach(group -> opener.ahead.remove(group.id()));
-// Creating a group's files waits for several syncs.
-List<CompletableFuture<Void>> recorded = SideBySide.map(added, node.epochs().openingThreads(),
-group -> add(opener.unbegun(group, next.forGroup(group.id(), group.since()), node.incarnations().starts(), !stateLost), with));
+        for (int id : List.copyOf(opener.ahead.keySet())) {
+            Configuration last = hasRemoved(id) ? opener.ahead.remove(id) : null;
+            if (last != null) {
+                removed.discard(
+                        id, last, opener.forErasure(id, node.incarnations().starts()));
+            }
+        }
+        Configuration with = Objects.requireNonNull(next.configuration());
+        List<GroupDefinition> added = with.groups().stream()
+                .filter(group -> !groups.containsKey(group.id()) && !hasRemoved(group.id()))
+                .toList();
+        added.forEach(group -> opener.ahead.remove(group.id()));
+        // Creating a group's files waits for several syncs.
+        List<CompletableFuture<Void>> recorded = SideBySide.map(
+                added,
+                node.epochs().openingThreads(),
+                group -> add(
+                        opener.unbegun(
+                                group,
+                                next.forGroup(group.id(), group.since()),
+                                node.incarnations().starts(),
+                                !stateLost),
+                        with));
         CompletableFuture<Void> unused = CompletableFuture.allOf(recorded.toArray(CompletableFuture[]::new))
                 .thenRun(then);
     }
@@ -324,30 +343,36 @@ group -> add(opener.unbegun(group, next.forGroup(group.id(), group.since()), nod
         }
 
         @Override
-public boolean admits(int group) { return handovers.admits(group, node.now()); }
+        public boolean admits(int group) {
+            return handovers.admits(group, node.now());
+        }
 
-@Override
-public void entered(int group, long epoch) {
-int next = epoch == decided.epoch() ? handovers.entered(group, node.now()) : 0;
-GroupHost admitted = next == 0 ? null : groups.get(next);
-if (admitted != null) { admitted.wake(); }
-}
+        @Override
+        public void entered(int group, long epoch) {
+            int next = epoch == decided.epoch() ? handovers.entered(group, node.now()) : 0;
+            GroupHost admitted = next == 0 ? null : groups.get(next);
+            if (admitted != null) {
+                admitted.wake();
+            }
+        }
 
-@Override
+        @Override
         public void prepare(EpochHistory next, boolean stateLost, Consumer<HostSetup> then) {
-HostSetup prepared = newest;
-// The pool may be busy with the snapshots of other groups.
-if (next.group() != 0 && preparedFor == next.epoch() && prepared.genesis().epoch() == next.epoch()) {
-then.accept(prepared);
-return;
-}
+            HostSetup prepared = newest;
+            // The pool may be busy with the snapshots of other groups.
+            if (next.group() != 0
+                    && preparedFor == next.epoch()
+                    && prepared.genesis().epoch() == next.epoch()) {
+                then.accept(prepared);
+                return;
+            }
             node.setup().runtime().pool().execute(() -> {
                 try {
                     HostSetup setup = node.epochs().setup(Objects.requireNonNull(next.configuration()));
                     node.epochs().raiseFormat();
                     if (next.group() == 0) {
                         newest = setup;
-preparedFor = next.epoch();
+                        preparedFor = next.epoch();
                         addGroups(next, stateLost, () -> then.accept(setup));
                     } else {
                         then.accept(setup);

@@ -1,17 +1,17 @@
 package io.concordat.engine.internal.host;
 
-import io.concordat.engine.internal.log.RecordLog;
-import io.concordat.engine.internal.context.GroupParts;
-import io.concordat.change.GroupDefinition;
-import java.util.function.Consumer;
 import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.engine.internal.context.GroupParts;
 import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.engine.internal.group.GroupHost;
+import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -43,12 +43,17 @@ final class RemovedGroups {
     synchronized void stop(GroupHost group, Configuration last, long epoch) {
         LOG.info("group {}: it was removed from the cluster, and this node deletes its data", group.name());
         GroupParts parts = group.parts;
-        add(parts.id, last, group.remove(epoch), then -> parts.loop.execute(() -> node.writer().erase(parts.log, then)));
+        add(
+                parts.id,
+                last,
+                group.remove(epoch),
+                then -> parts.loop.execute(() -> node.writer().erase(parts.log, then)));
     }
 
     /** For a group that is stored and was never started. {@code last}: see {@link GroupEraser#lastWith}. */
     synchronized void discard(int id, Configuration last, RecordLog log) {
-        add(id, last, CompletableFuture.completedFuture(null), then -> node.writer().erase(log, then));
+        add(id, last, CompletableFuture.completedFuture(null), then -> node.writer()
+                .erase(log, then));
     }
 
     private void add(int id, Configuration last, CompletableFuture<Void> stopped, Consumer<Runnable> erasesLog) {
@@ -62,9 +67,7 @@ final class RemovedGroups {
 
     /** The program may close its stores after the node, so nothing begins then. */
     private synchronized CompletableFuture<Void> erase(int id, Configuration last, Consumer<Runnable> erasesLog) {
-        return closed
-                ? new CompletableFuture<>()
-                : eraser.erase(id, last, loop(), erasesLog);
+        return closed ? new CompletableFuture<>() : eraser.erase(id, last, loop(), erasesLog);
     }
 
     private Loop loop() {

@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.execution;
 
-import io.concordat.change.GroupDefinition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +15,7 @@ import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Change;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.HandoverCertificate;
@@ -37,7 +37,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which change ends an epoch. An invalid one changes nothing. */
 class ChangeExecutionTest {
-    private final Configuration first = TestEpochs.first("raft", 3).withGroup(new GroupDefinition(4, "other", List.of(), List.of("1"), 0));
+    private final Configuration first =
+            TestEpochs.first("raft", 3).withGroup(new GroupDefinition(4, "other", List.of(), List.of("1"), 0));
     private final Configuration next = first.next().withSetting("raft.lease", "true");
     private final EpochHistory origin = TestEpochs.origin(first);
     private GroupMachine machine;
@@ -129,14 +130,15 @@ class ChangeExecutionTest {
     }
 
     @Test
-void aRemovedGroupDoesNotAdoptTheChangeThatRemovesIt() throws Exception {
-group(4);
-Configuration without = next.withoutGroups(List.of(next.group(4).orElseThrow()), 9);
-HandoverCertificate decided = TestEpochs.ended(origin, new LogTail(1, 7, Hash.ZERO), without).into(1);
-assertThat(execute(1, new Change.Adoption(decided, without))).containsExactly("WRONG_CONFIGURATION");
-}
+    void aRemovedGroupDoesNotAdoptTheChangeThatRemovesIt() throws Exception {
+        group(4);
+        Configuration without = next.withoutGroups(List.of(next.group(4).orElseThrow()), 9);
+        HandoverCertificate decided =
+                TestEpochs.ended(origin, new LogTail(1, 7, Hash.ZERO), without).into(1);
+        assertThat(execute(1, new Change.Adoption(decided, without))).containsExactly("WRONG_CONFIGURATION");
+    }
 
-@Test
+    @Test
     void aSnapshotOfTheLastBatchShowsTheEnd() throws Exception {
         group(0);
         execute(1, decision(next, 1, 2));

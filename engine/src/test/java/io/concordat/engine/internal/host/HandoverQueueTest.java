@@ -12,7 +12,10 @@ class HandoverQueueTest {
     private final HandoverQueue queue = new HandoverQueue(2);
 
     private List<Integer> admitted(long now) {
-        return IntStream.rangeClosed(1, 6).filter(group -> queue.admits(group, now)).boxed().toList();
+        return IntStream.rangeClosed(1, 6)
+                .filter(group -> queue.admits(group, now))
+                .boxed()
+                .toList();
     }
 
     @Test

@@ -460,7 +460,9 @@ public final class SimulatedClient {
                 .whenComplete((outcome, failure) -> {
                     finish(() -> "query " + query, sentAt, outcome);
                     if (persists) {
-                        if (!cluster.decisions.newest().hasRemoved(group)) { invariants.clients.readEnded(outcome, cluster.time.now() - sentAt, timeoutNanos); }
+                        if (!cluster.decisions.newest().hasRemoved(group)) {
+                            invariants.clients.readEnded(outcome, cluster.time.now() - sentAt, timeoutNanos);
+                        }
                     }
                     if (outcome instanceof Outcome.Reply reply) {
                         answered(query, begun, reply.bytes());

@@ -1,7 +1,6 @@
 package io.concordat.simulation.internal.cluster;
 
 import io.concordat.api.StateMachine;
-import java.util.function.Supplier;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
@@ -27,6 +26,7 @@ import io.concordat.simulation.internal.world.SimulatedWorld;
 import io.concordat.transport.Transport;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -165,18 +165,18 @@ final class SimulatedEpochHost implements EpochHost {
         TreeMap<String, List<String>> machines = new TreeMap<>();
         IntStream.range(0, Machines.GROUPS).forEach(group -> machines.put(Configurations.name(group), builds));
         machines.put(Configurations.TYPE, builds);
-return new Abilities(Revisions.NEWEST, new TreeMap<>(), machines);
+        return new Abilities(Revisions.NEWEST, new TreeMap<>(), machines);
     }
 
-/** The first step of erasing a group. A restart erases what its files say was removed. */
-@Override
-public Supplier<StateMachine> machinesOfRemoved(GroupDefinition group, Configuration last) {
-incarnation.effect();
-if (node.host().isPresent() && !world.byzantine.contains(node.number)) {
-world.decisions.erases(node.number, group.id(), node.monitor.image().epoch());
-}
-return node.machines(group.id());
-}
+    /** The first step of erasing a group. A restart erases what its files say was removed. */
+    @Override
+    public Supplier<StateMachine> machinesOfRemoved(GroupDefinition group, Configuration last) {
+        incarnation.effect();
+        if (node.host().isPresent() && !world.byzantine.contains(node.number)) {
+            world.decisions.erases(node.number, group.id(), node.monitor.image().epoch());
+        }
+        return node.machines(group.id());
+    }
 
     @Override
     public int electionTurns() {

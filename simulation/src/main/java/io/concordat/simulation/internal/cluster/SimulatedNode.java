@@ -214,11 +214,13 @@ public final class SimulatedNode {
     }
 
     /** The removed groups of which its disk still has a file or a record. */
-public List<Integer> leftovers() {
-return disk.groups().stream().filter(world.decisions.newest()::hasRemoved).toList();
-}
+    public List<Integer> leftovers() {
+        return disk.groups().stream()
+                .filter(world.decisions.newest()::hasRemoved)
+                .toList();
+    }
 
-/** Whether its transport lets {@code other} connect. */
+    /** Whether its transport lets {@code other} connect. */
     boolean admits(int other) {
         return epochs != null && epochs.admits(other);
     }

@@ -1,6 +1,5 @@
 package io.concordat.simulation.internal.disk;
 
-import java.util.SortedSet;
 import io.concordat.api.View.Visitor;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.Completion;
@@ -17,6 +16,7 @@ import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** A disk as one incarnation holds it. After a failure, every write fails until the disk is opened again. */
@@ -54,18 +54,20 @@ public final class OpenDisk implements Disk {
     }
 
     @Override
-public SortedSet<Integer> groups() { return disk.groupsWithFiles(); }
+    public SortedSet<Integer> groups() {
+        return disk.groupsWithFiles();
+    }
 
-@Override
-public void remove(int group) throws IOException {
-mustBeOpen();
-incarnation.effect();
-disk.removeFolder(group);
-incarnation.effect();
-disk.removeSlots(group);
-}
+    @Override
+    public void remove(int group) throws IOException {
+        mustBeOpen();
+        incarnation.effect();
+        disk.removeFolder(group);
+        incarnation.effect();
+        disk.removeSlots(group);
+    }
 
-@Override
+    @Override
     public boolean shortOfSpace() {
         return disk.faults().low || disk.faults().full;
     }

@@ -1,8 +1,6 @@
 package io.concordat.simulation.internal.disk;
 
 import io.concordat.bytes.ByteWriter;
-import java.util.TreeSet;
-import java.util.SortedSet;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.InMemoryFolder;
 import io.concordat.engine.disk.KeyValueStore.Change;
@@ -13,7 +11,9 @@ import io.concordat.simulation.internal.time.VirtualTime;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The disk of one machine, over all incarnations of its process. It loses what RocksDB on a real disk may lose:
@@ -169,27 +169,31 @@ public final class SimulatedDisk {
     }
 
     /** The groups that have a file or a record. */
-public SortedSet<Integer> groups() {
-SortedSet<Integer> groups = groupsWithFiles();
-for (Bytes key = contents.seen().ceilingKey(Bytes.EMPTY); key != null; ) {
-int group = (int) (key.u64(0) >>> Integer.SIZE);
-groups.add(group);
-key = contents.seen().ceilingKey(new ByteWriter(4).u32(group + 1).toBytes());
-}
-return groups;
-}
+    public SortedSet<Integer> groups() {
+        SortedSet<Integer> groups = groupsWithFiles();
+        for (Bytes key = contents.seen().ceilingKey(Bytes.EMPTY); key != null; ) {
+            int group = (int) (key.u64(0) >>> Integer.SIZE);
+            groups.add(group);
+            key = contents.seen().ceilingKey(new ByteWriter(4).u32(group + 1).toBytes());
+        }
+        return groups;
+    }
 
-SortedSet<Integer> groupsWithFiles() {
-SortedSet<Integer> groups = new TreeSet<>(slots.keySet());
-groups.addAll(folders.keySet());
-return groups;
-}
+    SortedSet<Integer> groupsWithFiles() {
+        SortedSet<Integer> groups = new TreeSet<>(slots.keySet());
+        groups.addAll(folders.keySet());
+        return groups;
+    }
 
-void removeFolder(int group) { folders.remove(group); }
+    void removeFolder(int group) {
+        folders.remove(group);
+    }
 
-void removeSlots(int group) { slots.remove(group); }
+    void removeSlots(int group) {
+        slots.remove(group);
+    }
 
-SlotContents slots(int group) {
+    SlotContents slots(int group) {
         return slots.computeIfAbsent(group, g -> new SlotContents(++lastFileId));
     }
 

@@ -1,7 +1,7 @@
 package io.concordat.simulation.internal.faults;
 
-import io.concordat.change.GroupDefinition;
 import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Settings;
@@ -117,7 +117,9 @@ public final class DifferingMembers {
                     node,
                     cluster.changes.idleGroups()
                             ? 0
-                            : newest.groups().get(context.random.below(newest.groups().size())).id());
+                            : newest.groups()
+                                    .get(context.random.below(newest.groups().size()))
+                                    .id());
         }
     }
 

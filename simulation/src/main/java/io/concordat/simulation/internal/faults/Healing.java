@@ -136,18 +136,26 @@ public final class Healing {
     }
 
     /** The group was removed: its client is told so, and the members keep nothing of it. */
-public void awaitRemoval() {
-Outcome[] last = {new Outcome.Unknown("no answer")};
-clients.get(0).read(REQUEST_TIMEOUT, outcome -> last[0] = outcome);
-await("removed-groups-refuse",
-() -> last[0] instanceof Outcome.Refused refused && refused.message().contains("was removed"),
-() -> "a read of the removed group " + group + " has " + last[0]);
-await("removed-groups-leave-nothing",
-() -> nodes().stream().noneMatch(node -> node.leftovers().contains(group)),
-() -> "the nodes " + nodes().stream().filter(node -> node.leftovers().contains(group)).map(node -> node.number).toList() + " still store group " + group);
-}
+    public void awaitRemoval() {
+        Outcome[] last = {new Outcome.Unknown("no answer")};
+        clients.get(0).read(REQUEST_TIMEOUT, outcome -> last[0] = outcome);
+        await(
+                "removed-groups-refuse",
+                () -> last[0] instanceof Outcome.Refused refused
+                        && refused.message().contains("was removed"),
+                () -> "a read of the removed group " + group + " has " + last[0]);
+        await(
+                "removed-groups-leave-nothing",
+                () -> nodes().stream().noneMatch(node -> node.leftovers().contains(group)),
+                () -> "the nodes "
+                        + nodes().stream()
+                                .filter(node -> node.leftovers().contains(group))
+                                .map(node -> node.number)
+                                .toList()
+                        + " still store group " + group);
+    }
 
-/** This needs no load. */
+    /** This needs no load. */
     private void awaitLastEpoch() {
         await(
                 "members-reach-last-epoch",

@@ -1,6 +1,5 @@
 package io.concordat.simulation.internal.faults;
 
-import io.concordat.change.GroupDefinition;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.ByteWriter;
@@ -8,6 +7,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Change;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
@@ -91,8 +91,10 @@ public final class InvalidChanges {
         List<GroupDefinition> groups = cluster.epochs.newest().groups();
         int group =
                 switch (flaw) {
-                    case CUT_OFF, WRONG_GROUP -> groups.get(random.below(groups.size())).id();
-                    case UNCERTIFIED_CONFIGURATION, CERTIFICATE_WITHOUT_QUORUM -> groups.get(groups.size() - 1).id();
+                    case CUT_OFF, WRONG_GROUP ->
+                        groups.get(random.below(groups.size())).id();
+                    case UNCERTIFIED_CONFIGURATION, CERTIFICATE_WITHOUT_QUORUM ->
+                        groups.get(groups.size() - 1).id();
                     default -> SimulatedWorld.GROUP;
                 };
         Configuration present = cluster.decisions.present(group);

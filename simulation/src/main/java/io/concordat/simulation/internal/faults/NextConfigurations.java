@@ -1,12 +1,12 @@
 package io.concordat.simulation.internal.faults;
 
-import io.concordat.change.internal.GroupRegistry;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Right;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.GroupRegistry;
 import io.concordat.change.internal.Revisions;
 import io.concordat.change.internal.RightsTable;
 import io.concordat.config.Limits;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class NextConfigurations {
     private static final int MOST_VOTERS = 5;
     private static final int MOST_LEARNERS = 2;
-private static final long INDEXES_OF_A_GROUP = 1_000_000;
+    private static final long INDEXES_OF_A_GROUP = 1_000_000;
     private static final int LEAST_PBFT_VOTERS = 4;
 
     private static final List<Map.Entry<String, List<String>>> SETTINGS = List.of(
@@ -66,7 +66,7 @@ private static final long INDEXES_OF_A_GROUP = 1_000_000;
             case SWITCH_PROTOCOL -> otherProtocol(present);
             case NEW_VERSION -> version(present).withRevision(Revisions.NEWEST);
             case ADD_GROUP -> group(present);
-case REMOVE_GROUP -> withoutGroups(present);
+            case REMOVE_GROUP -> withoutGroups(present);
         };
     }
 
@@ -218,7 +218,8 @@ case REMOVE_GROUP -> withoutGroups(present);
         }
         // The clock would give indexes that are too large for the positions of commands.
         return typed
-                ? present.withType(Configurations.TYPE, version).withGroups(added, Configurations.TYPE, present.groupFloor())
+                ? present.withType(Configurations.TYPE, version)
+                        .withGroups(added, Configurations.TYPE, present.groupFloor())
                 : present.withGroups(added, "", present.groupFloor());
     }
 
@@ -226,11 +227,13 @@ case REMOVE_GROUP -> withoutGroups(present);
         if (present.revision() < GroupRegistry.REVISION) {
             return present.withRevision(Revisions.NEWEST);
         }
-        List<GroupDefinition> others = present.groups().subList(1, present.groups().size());
+        List<GroupDefinition> others =
+                present.groups().subList(1, present.groups().size());
         if (others.isEmpty() || (others.size() < Machines.GROUPS - 1 && random.chance(0.4))) {
             return group(present);
         }
-        return present.withoutGroups(random.chance(0.3) ? others : List.of(any(others)), present.groupFloor() + INDEXES_OF_A_GROUP);
+        return present.withoutGroups(
+                random.chance(0.3) ? others : List.of(any(others)), present.groupFloor() + INDEXES_OF_A_GROUP);
     }
 
     private boolean tolerable(Roster roster) {

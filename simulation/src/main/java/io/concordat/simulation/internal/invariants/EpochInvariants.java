@@ -1,13 +1,11 @@
 package io.concordat.simulation.internal.invariants;
 
-import java.util.Optional;
-import java.util.stream.LongStream;
-import io.concordat.bytes.Hash;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
@@ -23,11 +21,13 @@ import io.concordat.protocol.PromiseRules.DurableImage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,10 +49,10 @@ public final class EpochInvariants {
 
     private static final class Group {
         final TreeMap<Long, End> ends = new TreeMap<>();
-LogTail beginning = LogTail.EMPTY;
+        LogTail beginning = LogTail.EMPTY;
 
-/** The removed groups that had its name. */
-List<Group> namesakes = List.of();
+        /** The removed groups that had its name. */
+        List<Group> namesakes = List.of();
 
         long epoch;
         long index;
@@ -150,10 +150,13 @@ List<Group> namesakes = List.of();
             return false;
         }
         group.index = entry.index();
-for (Group earlier : group.namesakes) {
-checks.require(entry.index() > earlier.index, "names-begin-anew",
-() -> "group " + id + " commits entry " + entry.index() + ", and a removed group with its name has reached " + earlier.index);
-}
+        for (Group earlier : group.namesakes) {
+            checks.require(
+                    entry.index() > earlier.index,
+                    "names-begin-anew",
+                    () -> "group " + id + " commits entry " + entry.index()
+                            + ", and a removed group with its name has reached " + earlier.index);
+        }
         group.clusterNanos = Math.max(group.clusterNanos, entry.batch().proposedNanos());
         for (Bundle bundle : entry.batch().bundles()) {
             Configuration next = bundle.isChange() ? successor(id, configuration(epoch), bundle) : null;
@@ -185,7 +188,9 @@ checks.require(entry.index() > earlier.index, "names-begin-anew",
         Roster roster = present.roster();
         if (change instanceof Change.Adoption adoption) {
             GroupContext deciding = new GroupContext(cluster, 0, present.epoch());
-            return group != 0 && adoption.next().group(group).isPresent() && adoption.certificate().violation(deciding, roster, verifier) == null
+            return group != 0
+                    && adoption.next().group(group).isPresent()
+                    && adoption.certificate().violation(deciding, roster, verifier) == null
                     && adoption.certificate()
                             .handover()
                             .configuration()
@@ -214,36 +219,43 @@ checks.require(entry.index() > earlier.index, "names-begin-anew",
                 requests.stream().anyMatch(request -> request.test(present, next)),
                 "change-was-asked-for",
                 () -> "no administrator has asked for " + next);
-        present.groups().stream().filter(other -> !next.hasRemoved(other.id())).forEach(other -> checks.require(
+        present.groups().stream()
+                .filter(other -> !next.hasRemoved(other.id()))
+                .forEach(other -> checks.require(
                         group(other.id()).epoch >= present.epoch(),
                         "groups-stay-together",
                         () -> "group 0 decides " + next + " while group " + other.id() + " is in epoch "
                                 + group(other.id()).epoch));
         decided.add(next);
         next.clients().forEach(client -> laterClients.add(client.key()));
-        next.groups().stream()
-                .filter(added -> added.since() == next.epoch())
-                .forEach(added -> begins(added, next));
-}
+        next.groups().stream().filter(added -> added.since() == next.epoch()).forEach(added -> begins(added, next));
+    }
 
-private void begins(GroupDefinition added, Configuration in) {
-Group group = group(added.id());
-checks.require(group.index == 0, "names-begin-anew", () -> "the number of group " + added.id() + " is used again");
-group.epoch = in.epoch();
-long floor = in.floorOf(added);
-if (floor > 0) {
-group.beginning = new LogTail(0, floor, Hash.of(new GroupContext(cluster, added.id(), in.epoch()).prefix()));
-}
-group.namesakes = LongStream.range(0, in.epoch())
-.mapToObj(epoch -> configuration(epoch).group(added.name()))
-.flatMap(Optional::stream).map(earlier -> group(earlier.id())).distinct().toList();
-}
+    private void begins(GroupDefinition added, Configuration in) {
+        Group group = group(added.id());
+        checks.require(
+                group.index == 0, "names-begin-anew", () -> "the number of group " + added.id() + " is used again");
+        group.epoch = in.epoch();
+        long floor = in.floorOf(added);
+        if (floor > 0) {
+            group.beginning =
+                    new LogTail(0, floor, Hash.of(new GroupContext(cluster, added.id(), in.epoch()).prefix()));
+        }
+        group.namesakes = LongStream.range(0, in.epoch())
+                .mapToObj(epoch -> configuration(epoch).group(added.name()))
+                .flatMap(Optional::stream)
+                .map(earlier -> group(earlier.id()))
+                .distinct()
+                .toList();
+    }
 
-/** A running node begins to erase a group. A restart must not run that group again. */
-public void erases(int node, int group, long syncedEpoch) {
-checks.require(configuration(syncedEpoch).hasRemoved(group), "erased-after-entry",
-() -> "node " + node + " erases group " + group + ", and its disk is in epoch " + syncedEpoch);
-}
+    /** A running node begins to erase a group. A restart must not run that group again. */
+    public void erases(int node, int group, long syncedEpoch) {
+        checks.require(
+                configuration(syncedEpoch).hasRemoved(group),
+                "erased-after-entry",
+                () -> "node " + node + " erases group " + group + ", and its disk is in epoch " + syncedEpoch);
+    }
 
     /** {@code node} has accepted a certificate. Each epoch has one end and one successor. */
     public void certified(int node, Handover handover) {

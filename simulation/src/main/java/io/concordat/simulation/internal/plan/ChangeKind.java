@@ -19,8 +19,8 @@ public enum ChangeKind {
     SWITCH_PROTOCOL,
     NEW_VERSION,
     ADD_GROUP,
-/** Later groups get its name. */
-REMOVE_GROUP;
+    /** Later groups get its name. */
+    REMOVE_GROUP;
 
     private final String word = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
@@ -43,7 +43,7 @@ REMOVE_GROUP;
             kind = voters > 0 ? PROMOTE : ROTATE_KEY;
         } else if (!present.groups().equals(next.groups())) {
             int groups = next.groups().size() - present.groups().size();
-kind = groups < 0 ? REMOVE_GROUP : next.lastGroup() > present.lastGroup() ? ADD_GROUP : NEW_VERSION;
+            kind = groups < 0 ? REMOVE_GROUP : next.lastGroup() > present.lastGroup() ? ADD_GROUP : NEW_VERSION;
         } else if (!present.clients().equals(next.clients())) {
             kind = CHANGE_CLIENT;
         } else if (!present.settings().equals(next.settings())) {

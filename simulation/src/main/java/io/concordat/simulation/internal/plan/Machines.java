@@ -6,15 +6,15 @@ import io.concordat.simulation.internal.cpu.Load;
  * The numbers of the machines of one seed: nodes first, then clients. A machine signs with the key of its number.
  *
  * @param nodes the highest number that a node can get
-  * @param groups how many numbers of groups there are
+ * @param groups how many numbers of groups there are
  * @param others the machines that are no nodes
  */
 public record Machines(int nodes, int clients, int groups, int others) {
     /** At one time. */
-public static final int GROUPS = 3;
+    public static final int GROUPS = 3;
 
-/** Numbers of groups are not used again, so a seed that removes groups needs more of them. */
-public static final int GROUP_NUMBERS = 8;
+    /** Numbers of groups are not used again, so a seed that removes groups needs more of them. */
+    public static final int GROUP_NUMBERS = 8;
 
     public static final int ADMINISTRATORS = 2;
 
@@ -23,11 +23,13 @@ public static final int GROUP_NUMBERS = 8;
 
     public static Machines of(SimulationPlan plan, SeededChanges changes) {
         if (plan.load != null) {
-            return new Machines(plan.nodes, plan.clients, changes.groups(), plan.clients + plan.load.groups() + Load.CLIENTS);
+            return new Machines(
+                    plan.nodes, plan.clients, changes.groups(), plan.clients + plan.load.groups() + Load.CLIENTS);
         }
         int groups = changes.kinds().contains(ChangeKind.REMOVE_GROUP) ? GROUP_NUMBERS : GROUPS;
         return changes.any()
-                ? new Machines(plan.nodes + SPARE_NODES, plan.clients, groups, plan.clients + groups + 1 + ADMINISTRATORS)
+                ? new Machines(
+                        plan.nodes + SPARE_NODES, plan.clients, groups, plan.clients + groups + 1 + ADMINISTRATORS)
                 : new Machines(plan.nodes, plan.clients, changes.groups(), plan.clients + (plan.hostileClient ? 1 : 0));
     }
 

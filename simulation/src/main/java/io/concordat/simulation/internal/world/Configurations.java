@@ -15,9 +15,9 @@ import java.util.TreeMap;
 /** How the configurations of a simulated cluster name its protocol, its limits and the builds of its machines. */
 public final class Configurations {
     /** The type that every node hosts. */
-public static final String TYPE = "tenant";
+    public static final String TYPE = "tenant";
 
-/** How many builds of the machine every node has. */
+    /** How many builds of the machine every node has. */
     public static final int BUILDS = 5;
 
     private static final String SESSIONS = "limits.sessions";
