@@ -86,6 +86,9 @@ public final class Batcher {
             pending.refuse(List.of(entry), notLeader());
         } else if (lacksSpace() || (refusesWrites && isWrite(entry.bundle()))) {
             pending.refuse(List.of(entry), NO_SPACE);
+        } else if (!context.everyMember() && window.refuses(now, queue.bytes(), entry.size())) {
+            // Where every member takes bundles, a refusal would only make the client send this one to all others.
+            pending.busy(entry, "the links between the members carry no more");
         } else {
             add(entry);
         }

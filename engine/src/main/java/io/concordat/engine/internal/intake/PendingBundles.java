@@ -264,6 +264,12 @@ public final class PendingBundles {
         }
     }
 
+    /** Refuses a bundle that was just admitted. Later commands of its session must be sent again after it. */
+    void busy(Entry entry, String why) {
+        refuseFrom(SessionKey.of(entry.bundle), entry.bundle);
+        refuse(List.of(entry), backpressure.busy(why));
+    }
+
     /** Everything that waits, by session in the order it came. */
     List<Entry> all() {
         List<Entry> all = new ArrayList<>();

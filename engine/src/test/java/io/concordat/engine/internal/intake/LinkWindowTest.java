@@ -26,6 +26,17 @@ class LinkWindowTest {
     }
 
     @Test
+    void onlyLargeBundlesBehindAFullQueueAreRefusedAndOnlyOnceTheRateIsKnown() {
+        long later = 2 * LinkWindow.HORIZON_NANOS;
+        window.tick(0, true);
+
+        assertThat(window.refuses(1, MIB, 100_000)).isFalse();
+        assertThat(window.refuses(later, MIB, 100_000)).isTrue();
+        assertThat(window.refuses(later, MIB, LinkWindow.SMALL_BYTES)).isFalse();
+        assertThat(window.refuses(later, 0, 100_000)).isFalse();
+    }
+
+    @Test
     void itEndsWhenNoLinkHasBeenThinForAWhile() {
         window.tick(0, true);
         window.accepted(1, MIB);
