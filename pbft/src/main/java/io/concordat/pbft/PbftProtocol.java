@@ -165,10 +165,11 @@ public final class PbftProtocol implements Protocol {
     private Standing standing() {
         if (contact.isolated()) {
             return Standing.ISOLATED;
+        } else if (contact.inTransit(core.view.primary())) {
+            return Standing.IN_TRANSIT;
         }
         boolean windowFull = core.view.active() && !core.slots.inWindow(execution.executed() + 1);
-        boolean arriving = contact.inTransit(core.view.primary());
-        return windowFull || arriving || catchup.behind() || execution.congested() || requests.awaitsNextDeadline()
+        return windowFull || catchup.behind() || execution.congested() || requests.awaitsNextDeadline()
                 ? Standing.HINDERED
                 : Standing.CURRENT;
     }

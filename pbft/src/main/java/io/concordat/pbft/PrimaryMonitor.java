@@ -62,8 +62,10 @@ final class PrimaryMonitor {
     /** Whether this member can judge the primary. */
     enum Standing {
         CURRENT,
-        /** It lags, a proposal is in transit, or its checkpoint or state machine keeps it from accepting one. */
+        /** It lags, or its checkpoint or state machine keeps it from accepting a proposal. */
         HINDERED,
+        /** A frame is in transit between it and the primary. */
+        IN_TRANSIT,
         /** It hears fewer than f+1 others, so the fault may be its own. */
         ISOLATED
     }
@@ -178,10 +180,15 @@ final class PrimaryMonitor {
         return Math.max(ticked(elapsed, seen), elapsed / SLOWEST_CLOCK);
     }
 
-    /** The time since the last tick that the own clock leaves out. None without a timer: ticks may then be rare. */
+    /**
+     * The time since the last tick that the own clock leaves out. None without a timer, since ticks may then be rare,
+     * unless a proposal is in transit: clients may have sent its requests to the primary alone.
+     */
     long uncounted(long now) {
         Observation seen = last;
-        return seen == null || seen.awaited() == Awaited.NOTHING ? 0 : now - tickedAt - counted(now - tickedAt, seen);
+        return seen == null || (seen.awaited() == Awaited.NOTHING && seen.standing() != Standing.IN_TRANSIT)
+                ? 0
+                : now - tickedAt - counted(now - tickedAt, seen);
     }
 
     private @Nullable String reason(long now, Observation seen) {

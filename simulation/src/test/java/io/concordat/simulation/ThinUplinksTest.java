@@ -50,6 +50,21 @@ class ThinUplinksTest {
         assertThat(sent).isLessThan(written * others * 3 / 2);
     }
 
+    /** Each round of all writers would take 16 s, and they wait for 10 s. */
+    @Test
+    void aRaftLeaderServesSomeWritersInTimeAndTellsTheOthersThatItIsBusy() {
+        start("raft", Map.of());
+        write(4 * MEGABIT, 40, 1, 100_000);
+        cluster.pass(25_000);
+        written = 0;
+        failures.clear();
+
+        cluster.pass(15_000);
+
+        assertThat(2 * written).isGreaterThan(15 * 4 * MEGABIT * 3 / 4);
+        assertThat(failures).containsKey("BUSY");
+    }
+
     @Tag("nightly")
     @ParameterizedTest
     @CsvSource({"pbft, 1, 1, 50, 17000", "pbft, 4, 40, 1, 200000", "raft, 1, 1, 50, 17000", "raft, 4, 40, 1, 200000"})
@@ -65,6 +80,23 @@ class ThinUplinksTest {
 
         assertThat(outcome).isInstanceOf(Outcome.Reply.class);
         assertThat(term()).isEqualTo(term);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raft, 30000", "pbft, 125000"})
+    void aClientBehindAThinLinkGetsMostOfItsRate(String protocol, long bytesPerSecond) {
+        start(protocol, Map.of());
+        ClientSession session = open();
+        cluster.world.network.limitUplink(cluster.clientMachine(), bytesPerSecond);
+        for (int writer = 0; writer < 4; writer++) {
+            keepWriting(session, Bytes.wrap(new byte[25_000]));
+        }
+        cluster.pass(20_000);
+        written = 0;
+
+        cluster.pass(20_000);
+
+        assertThat(written).isGreaterThan(20 * bytesPerSecond * 3 / 4);
     }
 
     /** The proposal would need a minute, while the primary's beats get through. */

@@ -24,6 +24,7 @@ public final class ClientContext {
     public final Clock clock;
     public final RandomSource random;
     public final FlowControl flow;
+    public final TransferTime transfers;
     public final ConnectionErrors errors;
     /** For messages; empty if the client is known only by the number of its group. */
     public volatile String groupName = "";
@@ -42,6 +43,7 @@ public final class ClientContext {
         this.clock = setup.runtime().clock();
         this.random = setup.runtime().random().split();
         this.flow = new FlowControl(loop, setup.limits());
+        this.transfers = new TransferTime(setup.timeouts().attempt());
         this.errors = new ConnectionErrors(setup, known);
     }
 

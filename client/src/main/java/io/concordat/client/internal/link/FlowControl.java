@@ -55,8 +55,10 @@ public final class FlowControl {
         return waiting.contains(session);
     }
 
-    public void sent(long bytes) {
+    /** Returns the bytes that all sessions now have in flight. */
+    public long sent(long bytes) {
         inFlight += bytes;
+        return inFlight;
     }
 
     /** A session had {@code before} bytes in flight, and has only {@code left} now; returns the bytes of these. */

@@ -5,9 +5,11 @@ import io.concordat.batch.Bundle;
 /**
  * A bundle that was sent over one connection. From {@code giveUpAt} on, its answer is not awaited any longer.
  *
+ * @param queued the bytes that the client had in flight then, with this bundle
  * @param begun whether some of its results have arrived
  */
-public record SentBundle(GroupConnection connection, Bundle bundle, long sentAt, long giveUpAt, boolean begun) {
+public record SentBundle(
+        GroupConnection connection, Bundle bundle, long sentAt, long queued, long giveUpAt, boolean begun) {
     /** How long the rest of an answer may take before the commands are sent again. */
     private static final long REST_NANOS = 20_000_000;
 
@@ -33,10 +35,10 @@ public record SentBundle(GroupConnection connection, Bundle bundle, long sentAt,
      * session's stored replies have reached their bound; then sending it again acknowledges them.
      */
     public SentBundle restSoon(long now) {
-        return new SentBundle(connection, bundle, sentAt, Math.min(giveUpAt, now + REST_NANOS), true);
+        return new SentBundle(connection, bundle, sentAt, queued, Math.min(giveUpAt, now + REST_NANOS), true);
     }
 
     public SentBundle awaitedAtMost(long nanos) {
-        return new SentBundle(connection, bundle, sentAt, Math.min(giveUpAt, sentAt + nanos), begun);
+        return new SentBundle(connection, bundle, sentAt, queued, Math.min(giveUpAt, sentAt + nanos), begun);
     }
 }

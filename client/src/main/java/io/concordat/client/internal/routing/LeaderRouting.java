@@ -70,11 +70,6 @@ final class LeaderRouting implements Routing {
     }
 
     @Override
-    public long patience(long bytesInFlight) {
-        return 0;
-    }
-
-    @Override
     public boolean givesReceipts() {
         return false;
     }

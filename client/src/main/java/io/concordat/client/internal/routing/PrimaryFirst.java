@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -25,10 +26,8 @@ import java.util.function.Supplier;
  * commands. Confined to the client's loop.
  */
 final class PrimaryFirst {
-    private static final int BYTES_PER_TIMEOUT = 128 << 10;
-
     final int equal;
-    private final long timeout;
+    private final LongUnaryOperator timeout;
     private final Clock clock;
     final Supplier<Collection<GroupConnection>> members;
     private final WakeUp wakeUp;
@@ -42,10 +41,15 @@ final class PrimaryFirst {
 
     /**
      * @param equal how many members must send the same answer, or name the same primary
-     * @param timeout how long to wait for the primary alone, nanoseconds
+     * @param timeout how long to wait for the primary alone in nanoseconds, by the bytes that only it has
      * @param members all connections, open or not
      */
-    PrimaryFirst(int equal, long timeout, Loop loop, Clock clock, Supplier<Collection<GroupConnection>> members) {
+    PrimaryFirst(
+            int equal,
+            LongUnaryOperator timeout,
+            Loop loop,
+            Clock clock,
+            Supplier<Collection<GroupConnection>> members) {
         this.equal = equal;
         this.timeout = timeout;
         this.clock = clock;
@@ -60,19 +64,19 @@ final class PrimaryFirst {
             return;
         }
         primary.get().send(frame);
-        long until = clock.monotonicNanos() + timeout + transferNanos(frame);
+        long until = clock.monotonicNanos() + timeout.applyAsLong(withheldBytes(frame));
         withheld.put(
                 new Sending(session, first), new Withheld(frame, primary.get().node(), until));
         wakeUp.by(until);
     }
 
-    /** The time for the bytes of this bundle and those before it. Sending them to all would only add to it. */
-    private long transferNanos(Frame frame) {
+    /** Of this bundle and those before it. */
+    private long withheldBytes(Frame frame) {
         long bytes = frame.length();
         for (Withheld kept : withheld.values()) {
             bytes += kept.frame().length();
         }
-        return Math.min(4, bytes / BYTES_PER_TIMEOUT) * timeout;
+        return bytes;
     }
 
     /** One member's answer names its primary. A refusal by the primary makes the bundle go to all members. */

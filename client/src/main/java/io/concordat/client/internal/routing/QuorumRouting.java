@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * when f+1 voters have sent it.
  */
 final class QuorumRouting implements Routing {
-    /** The rate at which a group is expected to agree on commands at least. */
-    private static final long SLOWEST_BYTES_PER_SECOND = 128 << 10;
-
     private final ClientContext context;
     private final NodeConnections connections;
     private final WakeUp pump;
@@ -44,8 +41,12 @@ final class QuorumRouting implements Routing {
         int equal = setup.replies().matchingReplies(setup.nodes().size());
         // Learners have connections too, for their status.
         Supplier<Collection<GroupConnection>> voters = () -> connections.of(setup.nodes());
-        this.quorum = new QuorumConnection(
-                new PrimaryFirst(equal, setup.timeouts().alone(), context.loop, context.clock, voters));
+        this.quorum = new QuorumConnection(new PrimaryFirst(
+                equal,
+                bytes -> context.transfers.beforeAll(setup.timeouts().alone(), bytes),
+                context.loop,
+                context.clock,
+                voters));
         this.backoff = new Backoff(setup.timeouts().firstBackoff(), context.random);
     }
 
@@ -120,16 +121,6 @@ final class QuorumRouting implements Routing {
         if (awaited.test(answer)) {
             quorum.received(from.node(), answer).forEach(agreed -> accept.accept(quorum, agreed));
         }
-    }
-
-    /**
-     * All members hold a late bundle, and replace a primary that does not order it. A copy would only fill the links,
-     * so large bundles get more time.
-     */
-    @Override
-    public long patience(long bytesInFlight) {
-        return Math.min(
-                3 * context.setup.timeouts().attempt(), bytesInFlight / SLOWEST_BYTES_PER_SECOND * 1_000_000_000L);
     }
 
     @Override

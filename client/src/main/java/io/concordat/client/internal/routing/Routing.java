@@ -43,9 +43,6 @@ public interface Routing {
     void received(
             GroupConnection from, Answer answer, Predicate<Answer> awaited, BiConsumer<GroupConnection, Answer> accept);
 
-    /** How many nanoseconds more than one attempt a session waits for a bundle before it sends a copy. */
-    long patience(long bytesInFlight);
-
     /** Whether the voters can prove a reply until it is acknowledged. */
     boolean givesReceipts();
 

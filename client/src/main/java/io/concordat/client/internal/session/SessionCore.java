@@ -385,11 +385,10 @@ public final class SessionCore {
             Bundle bundle = next.unanswered() != null ? next.unanswered() : sign(next);
             int bytes = bundle.encoded().length();
             bytesInFlight += bytes;
-            long giveUpAt =
-                    context.now() + attemptOfBundles() + router.routing().patience(bytesInFlight);
-            inFlight.add(new SentBundle(leader, bundle, context.now(), giveUpAt, false));
+            long queued = flow.sent(bytes);
+            long giveUpAt = context.now() + attemptOfBundles() + context.transfers.beforeCopy(queued);
+            inFlight.add(new SentBundle(leader, bundle, context.now(), queued, giveUpAt, false));
             lastNode = leader.node();
-            flow.sent(bytes);
             pipeline.sent(context.now());
             leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt)), id(), next.first());
         }
@@ -467,6 +466,7 @@ public final class SessionCore {
                     }
                 }
             }
+            measure(from, results.first());
             List<PendingCommand> decided = window.resolve(results.first(), results.outcomes());
             inFlight.removeIf(sent -> window.resolved(sent.first(), sent.count()));
             overdue.removeIf(sent -> window.resolved(sent.first(), sent.count()));
@@ -496,6 +496,18 @@ public final class SessionCore {
                     answeredCommandsAreMissing();
                 }
                 return;
+            }
+        }
+    }
+
+    /** An answer may belong to any copy of a bundle, so the first one is timed. */
+    private void measure(GroupConnection from, long first) {
+        for (List<SentBundle> bundles : List.of(overdue, inFlight)) {
+            for (SentBundle sent : bundles) {
+                if (sent.connection() == from && sent.first() == first) {
+                    context.transfers.waited(sent.queued(), context.now() - sent.sentAt());
+                    return;
+                }
             }
         }
     }
@@ -669,6 +681,7 @@ public final class SessionCore {
                 giveUp(sent);
                 overdue.add(sent);
                 if (!sent.begun()) {
+                    measure(sent.connection(), sent.first());
                     backoff.unanswered();
                 }
             }

@@ -7,6 +7,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.VirtualRuntime;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.client.internal.link.TransferTime;
 import io.concordat.transport.Frame;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,8 +24,13 @@ class PrimaryFirstTest {
     private final List<String> received = new ArrayList<>();
     private final List<Member> members =
             IntStream.of(1, 2, 3, 4).mapToObj(Member::new).toList();
+    private final TransferTime transfers = new TransferTime(2_000_000_000L);
     private final PrimaryFirst primaryFirst = new PrimaryFirst(
-            2, ALONE.toNanos(), runtime.newLoop("client"), runtime.clock(), () -> List.copyOf(members));
+            2,
+            bytes -> transfers.beforeAll(ALONE.toNanos(), bytes),
+            runtime.newLoop("client"),
+            runtime.clock(),
+            () -> List.copyOf(members));
 
     /** Records what it receives. */
     private final class Member implements GroupConnection {

@@ -1,0 +1,53 @@
+package io.concordat.client.internal.link;
+
+/**
+ * How much longer than usual a client waits for an answer while many bytes are in flight. A copy would only queue
+ * behind them. A client cannot see its bytes move, so it judges by how long the last large bundle has taken. Confined
+ * to the client's loop.
+ */
+public final class TransferTime {
+    /** The time for fewer bytes says nothing about the link. */
+    private static final int LEAST_MEASURED_BYTES = 16 << 10;
+
+    /** What links and group are expected to carry at least, until they prove slower. */
+    private static final long BYTES_PER_SECOND = 128 << 10;
+
+    /** With the attempt itself, as long as members wait for a frame in transit. */
+    private static final int MOST_ATTEMPTS = 15;
+
+    private final long attemptNanos;
+    private long lastBytes = LEAST_MEASURED_BYTES;
+    private long lastNanos;
+
+    public TransferTime(long attemptNanos) {
+        this.attemptNanos = attemptNanos;
+    }
+
+    /**
+     * A bundle was answered or given up {@code nanos} after its first copy left, when {@code bytes} were in flight with
+     * it. So the wait grows with each copy until an answer arrives.
+     */
+    public void waited(long bytes, long nanos) {
+        if (bytes >= LEAST_MEASURED_BYTES) {
+            lastBytes = bytes;
+            lastNanos = nanos;
+        }
+    }
+
+    /** Twice what so many bytes have needed lately. It is never scaled up, because a failover may have caused it. */
+    private long measuredNanos(long bytes) {
+        double share = Math.min(1, (double) bytes / lastBytes);
+        return Math.min(MOST_ATTEMPTS * attemptNanos, (long) (2 * share * lastNanos));
+    }
+
+    /** How long the primary alone gets for so many bytes. Sending them to all members would only delay them. */
+    public long beforeAll(long usualNanos, long bytes) {
+        return Math.max(usualNanos * (1 + Math.min(4, bytes / BYTES_PER_SECOND)), measuredNanos(bytes));
+    }
+
+    /** The time beyond one attempt after which a bundle is sent again. */
+    public long beforeCopy(long bytes) {
+        long expected = Math.min(3 * attemptNanos, bytes / BYTES_PER_SECOND * 1_000_000_000L);
+        return Math.max(expected, measuredNanos(bytes) - attemptNanos);
+    }
+}
