@@ -2,7 +2,9 @@ package io.concordat.client;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.ObservedCalls;
 import io.concordat.client.internal.Waiting;
+import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.session.SessionCore;
 import io.concordat.client.internal.session.SessionReceiver;
 import java.time.Duration;
@@ -16,8 +18,10 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ClientSession {
     final SessionCore core;
+    private final ClientContext context;
 
-    ClientSession(SessionCore core) {
+    ClientSession(SessionCore core, ClientContext context) {
+        this.context = context;
         this.core = core;
     }
 
@@ -53,7 +57,8 @@ public final class ClientSession {
      * {@code timeout} with {@link Outcome.Unknown} if it may have been executed.
      */
     public CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
-        return core.submit(command, timeout);
+        ObservedCalls observed = context.observed;
+        return observed == null ? core.submit(command, timeout) : observed.command(() -> core.submit(command, timeout));
     }
 
     /**

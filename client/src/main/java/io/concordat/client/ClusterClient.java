@@ -107,7 +107,7 @@ public final class ClusterClient implements AutoCloseable {
             @Nullable Bytes nonce, Duration timeToLive, Duration timeout, ClientSession.Listener listener) {
         SessionCore session = core.sessions.start(
                 nonce, timeToLive, timeout, ClientSession.receiver(listener), SessionCore.Use.EXPLICIT);
-        return session.whenOpen(new ClientSession(session));
+        return session.whenOpen(new ClientSession(session, core.context));
     }
 
     /**

@@ -69,7 +69,8 @@ public final class ServiceContext {
      */
     public ClientSession startSession(Duration timeToLive, ClientSession.Listener listener) {
         return new ClientSession(
-                client.sessions.start(timeToLive, ClientSession.receiver(listener), SessionCore.Use.ON_DEMAND));
+                client.sessions.start(timeToLive, ClientSession.receiver(listener), SessionCore.Use.ON_DEMAND),
+                client.context);
     }
 
     /** Fails with {@link ClientException} if {@code session} is not open within {@code timeout}. */

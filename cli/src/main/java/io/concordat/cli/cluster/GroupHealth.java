@@ -68,12 +68,15 @@ record GroupHealth(@Nullable CommandFailed failure, List<Reported> conditions) {
                                     new Condition(target.group(), code, message))));
                 }
             });
-            // Under PBFT, one member alone must not make the group appear unhealthy.
+            // Under PBFT, one voter alone must not make the group appear unhealthy. Learners never do.
             int enough = Protocols.named(connection.present().protocol())
                     .replies()
                     .matchingReplies(client.nodes().size());
-            List<String> stalled = messages(reported, Condition.STALLED);
-            List<String> differing = messages(reported, Condition.STATES_DIFFER);
+            List<Reported> ofVoters = reported.stream()
+                    .filter(one -> client.nodes().contains(one.node()))
+                    .toList();
+            List<String> stalled = messages(ofVoters, Condition.STALLED);
+            List<String> differing = messages(ofVoters, Condition.STATES_DIFFER);
             if (differing.size() >= enough) {
                 failure = new CommandFailed(ErrorCode.VERIFICATION_FAILED, differing.get(0), "");
             } else if (stalled.size() >= enough) {
