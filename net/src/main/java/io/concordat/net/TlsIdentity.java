@@ -1,6 +1,7 @@
 package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.error.internal.Advice;
 import io.concordat.net.internal.certificate.Authorities;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
@@ -208,8 +209,9 @@ public final class TlsIdentity {
             return new CertificateException(
                     !dials || issuer == null || issuer.getName().equals(ENVELOPE_NAME)
                             ? why
-                            : "the node requires certificates, and has one from " + Authorities.shown(issuer)
-                                    + "; set tls.ca");
+                            : Advice.with(
+                                    "the node requires certificates, and has one from " + Authorities.shown(issuer),
+                                    "Set tls.ca."));
         }
 
         @Override

@@ -130,17 +130,17 @@ class CertificatesTest {
         node.serve(new GuestService(secret, question -> question));
         Bytes question = Bytes.utf8("?");
 
-        assertThat(cluster.dial(withoutOwn)).contains("the node requires a certificate; set tls.certificate");
+        assertThat(cluster.dial(withoutOwn)).contains("the node requires a certificate [next: Set tls.certificate.]");
         try (GuestTransport with = new GuestTransport(secret, TestCluster.unknownKey(), valid);
                 GuestTransport without = new GuestTransport(secret, TestCluster.unknownKey(), withoutOwn);
                 GuestTransport usual = new GuestTransport(secret, TestCluster.unknownKey(), null)) {
             assertThat(with.ask(node.peerAddress(), question).join()).isEqualTo(question);
             assertThatThrownBy(() -> without.ask(node.peerAddress(), question).join())
                     .hasCauseInstanceOf(GuestRefused.class)
-                    .hasMessageContaining("set tls.certificate");
+                    .hasMessageContaining("Set tls.certificate");
             assertThatThrownBy(() -> usual.ask(node.peerAddress(), question).join())
                     .hasCauseInstanceOf(GuestRefused.class)
-                    .hasMessageContaining("set tls.ca");
+                    .hasMessageContaining("Set tls.ca");
         }
     }
 

@@ -86,14 +86,14 @@ class CertifiedMembersTest {
         Node second = start(forming("b=127.0.0.1:" + (port + 10)));
         eventually("the second member votes", () -> voters(first) == 2);
         assertThatThrownBy(() -> ConcordatClient.connectToPeers(peers, secret, TIMEOUT))
-                .hasMessageContaining("the node requires certificates, and has one from 'CN=company'; set tls.ca");
+                .hasMessageContaining("the node requires certificates, and has one from 'CN=company'");
         ClientBuilder builder = ClientBuilder.peers(peers, secret).timeout(TIMEOUT);
         tls.forEach(builder::set);
         try (ConcordatAdmin admin = builder.connectAsAdmin()) {
             JoinToken token =
                     Invitations.invite(admin, new MemberAddress("127.0.0.1", port + 20, port + 21), TIMEOUT, true);
             assertThatThrownBy(() -> Invitations.join(token, home.resolve("c"), Map.of(), TIMEOUT))
-                    .hasMessageContaining("set tls.ca");
+                    .hasMessageContaining("[next: Set tls.ca.]");
             Invitations.join(token, home.resolve("c"), tls, TIMEOUT);
             Node third = start(Concordat.node(home.resolve("c")));
             eventually("the third member votes", () -> voters(first) == 3);

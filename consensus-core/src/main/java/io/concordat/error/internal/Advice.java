@@ -56,6 +56,11 @@ public final class Advice {
                 .collect(Collectors.joining(" "));
     }
 
+    /** Whether the cause is known, so that {@code message} needs no guesses about it. */
+    public static boolean isIn(String message) {
+        return IN_MESSAGE.matcher(message).find();
+    }
+
     public static String without(String message) {
         return IN_MESSAGE.matcher(message).replaceAll("");
     }

@@ -153,7 +153,9 @@ public final class ConnectionErrors {
                     "Use the directory of the cluster that runs at these addresses;"
                             + " after a restore or a recovery it has a new cluster.toml.");
         }
-        if (allRefusedWith(ErrorCode.WRONG_CONFIGURATION) || allRefusedWith(ErrorCode.WRONG_VERSION)) {
+        if (allRefusedWith(ErrorCode.WRONG_CONFIGURATION)
+                || allRefusedWith(ErrorCode.WRONG_VERSION)
+                || (allRefusedWith(ErrorCode.WRONG_IDENTITY) && Advice.isIn(message))) {
             return message; // these are the members, and they have said what differs
         }
         return known != null && allFailed() && !busy()

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The JDK's validation of chains against the trusted authorities, with reasons for operators. Thread-safe. */
 public final class Authorities {
-    private static final int LONGEST_NAME = 64;
+    /** A refusal with two names must fit into the 256 characters that its receiver keeps. */
+    private static final int LONGEST_NAME = 48;
 
     /** What the JDK passes for TLS 1.3. The key of the certificate must then be allowed to sign. */
     private static final String KEY_EXCHANGE = "UNKNOWN";
@@ -64,8 +65,7 @@ public final class Authorities {
     private String reason(List<X509Certificate> chain, Exception failure) {
         X500Principal issuer = chain.get(chain.size() - 1).getIssuerX500Principal();
         if (trusted.stream().noneMatch(one -> one.getSubjectX500Principal().equals(issuer))) {
-            return " comes from " + shown(issuer) + ", which is not in tls.ca. An intermediate authority belongs"
-                    + " after the certificate in its file";
+            return " comes from " + shown(issuer) + ", which is not in tls.ca; is an intermediate authority missing?";
         }
         return failure.getCause() instanceof CertPathBuilderException
                 ? " has no valid chain to the authority " + shown(issuer) + " in tls.ca, which may have another key"

@@ -55,11 +55,6 @@ public final class TlsCertificates {
         return new InUse(own, authorities);
     }
 
-    /** Whether a refusal with the code WRONG_IDENTITY is about a certificate, and not about the enrolled key. */
-    public static boolean causes(@Nullable String refusal) {
-        return refusal != null && refusal.contains(" certificate");
-    }
-
     public InUse current() {
         return renewed.current();
     }

@@ -1,5 +1,6 @@
 package io.concordat.net.internal.tls;
 
+import io.concordat.error.internal.Advice;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.net.internal.certificate.TlsCertificates.InUse;
 import io.concordat.net.internal.certificate.TlsCertificates.Required;
@@ -25,6 +26,9 @@ public final class CertificateChoice {
     static final String PROTOCOL = "concordat-ca/1";
 
     private static final String ISSUED = "issued";
+    private static final String CORRECT = "Correct that certificate's file, or tls.ca.";
+    private static final String NO_CERTIFICATE =
+            Advice.with("the node has no certificate, which tls.require demands", "Set tls.certificate at that node.");
 
     private final InUse files;
     private final Required required;
@@ -57,10 +61,10 @@ public final class CertificateChoice {
     @Nullable
     String refusal(boolean agreed, boolean member) {
         if (!agreed) {
-            return required == Required.NONE ? null : "the node requires certificates; set tls.ca";
+            return required == Required.NONE ? null : Advice.with("the node requires certificates", "Set tls.ca.");
         }
         boolean needed = required == Required.ALL || (member && required == Required.MEMBERS);
-        return needed && !shown ? "the node requires a certificate; set tls.certificate" : error;
+        return needed && !shown ? Advice.with("the node requires a certificate", "Set tls.certificate.") : error;
     }
 
     private static boolean agreed(@Nullable SSLEngine engine) {
@@ -129,7 +133,7 @@ public final class CertificateChoice {
                     throws CertificateException {
                 if (agreed(engine)) {
                     String invalid = files.authorities().validate(List.of(chain), true);
-                    error = invalid == null ? null : "at the node, " + invalid;
+                    error = invalid == null ? null : Advice.with("at the node, " + invalid, CORRECT);
                     shown = true;
                 } else if (required == Required.NONE) {
                     enrolled.checkClientTrusted(chain, authType, engine);
@@ -142,13 +146,13 @@ public final class CertificateChoice {
                 if (agreed(engine)) {
                     String invalid = files.authorities().validate(List.of(chain), false);
                     if (invalid != null) {
-                        throw new CertificateException("the node is not trusted: " + invalid);
+                        throw new CertificateException(Advice.with("the node is not trusted: " + invalid, CORRECT));
                     }
                     shown = true;
                 } else if (required == Required.NONE) {
                     enrolled.checkServerTrusted(chain, authType, engine);
                 } else {
-                    throw new CertificateException("the node has no certificate, which tls.require demands");
+                    throw new CertificateException(NO_CERTIFICATE);
                 }
             }
 

@@ -2,6 +2,7 @@ package io.concordat.net.internal.tls;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.error.internal.Advice;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
@@ -150,8 +151,9 @@ public final class CertifiedHandshake extends ChannelDuplexHandler {
 
     private Bytes checked(KeyProof proof, Bytes ofConnection) throws CertificateException {
         if (!proof.holds(!dials(), ofConnection)) {
-            throw new CertificateException("the proof of its key was not made for this connection;"
-                    + " a proxy that terminates TLS has that effect");
+            throw new CertificateException(Advice.with(
+                    "the proof of its key was not made for this connection",
+                    "If a proxy terminates TLS, let it pass TCP through."));
         }
         if (expected != null && !expected.contains(proof.key())) {
             String keys = expected.stream().map(Bytes::toHex).sorted().collect(Collectors.joining(" or "));

@@ -8,6 +8,7 @@ import io.concordat.client.ClientException;
 import io.concordat.client.internal.Futures;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import io.concordat.files.AddressOverrides;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
@@ -229,7 +230,8 @@ public final class JoinAttempt {
             if (!(Futures.cause(e) instanceof ClientException cause)) {
                 throw e;
             }
-            if (cause.code() != ErrorCode.WRONG_IDENTITY || TlsCertificates.causes(cause.getMessage())) {
+            // A refusal of a certificate has its own advice, and says nothing about the token.
+            if (cause.code() != ErrorCode.WRONG_IDENTITY || Advice.isIn(String.valueOf(cause.getMessage()))) {
                 return cause;
             }
             // The clocks of the members decide, and this one may differ.

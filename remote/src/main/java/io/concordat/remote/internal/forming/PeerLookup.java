@@ -131,8 +131,7 @@ public record PeerLookup(FormingAnswer.Formed cluster, ClientFile identity) {
                     String why = "no cluster was found: " + reasons(all, answers);
                     throw refused
                             ? new ClientException(
-                                    ErrorCode.WRONG_IDENTITY,
-                                    TlsCertificates.causes(why) ? why : Advice.with(why, WITHOUT_SECRET))
+                                    ErrorCode.WRONG_IDENTITY, Advice.isIn(why) ? why : Advice.with(why, WITHOUT_SECRET))
                             : new ClientException(ErrorCode.NO_QUORUM, why);
                 }
             }
