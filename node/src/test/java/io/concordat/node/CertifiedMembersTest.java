@@ -81,17 +81,14 @@ class CertifiedMembersTest {
     }
 
     @Test
-    void aClusterThatRequiresCertificatesFormsGrowsAndServes() throws Exception {
+    @Tag("nightly")
+    void aClusterThatRequiresCertificatesGrowsBySecretAndByToken() throws Exception {
         Node first = start(forming("a"));
         Node second = start(forming("b=127.0.0.1:" + (port + 10)));
         eventually("the second member votes", () -> voters(first) == 2);
-        assertThatThrownBy(() -> ConcordatClient.connectToPeers(peers, secret, TIMEOUT))
-                .hasMessageContaining("the node requires certificates, and has one from 'CN=company'");
-        ClientBuilder builder = ClientBuilder.peers(peers, secret).timeout(TIMEOUT);
-        tls.forEach(builder::set);
-        try (ConcordatAdmin admin = builder.connectAsAdmin()) {
-            JoinToken token =
-                    Invitations.invite(admin, new MemberAddress("127.0.0.1", port + 20, port + 21), TIMEOUT, true);
+        try (ConcordatAdmin admin = administrator()) {
+            JoinToken token = Invitations.invite(
+                    admin, new MemberAddress("127.0.0.1", port + 20, port + 21), Duration.ofHours(1), true);
             assertThatThrownBy(() -> Invitations.join(token, home.resolve("c"), Map.of(), TIMEOUT))
                     .hasMessageContaining("[next: Set tls.ca.]");
             Invitations.join(token, home.resolve("c"), tls, TIMEOUT);
@@ -99,13 +96,23 @@ class CertifiedMembersTest {
             eventually("the third member votes", () -> voters(first) == 3);
             admin.rotateKey(second.id());
             assertThat(submit(second) + submit(third)).isEqualTo("12");
-
-            Path file = home.resolve("client.toml");
-            SecretFile.create(file, admin.addClient("shop", false) + "[tls]\nca = 'ca.pem'\ncertificate = 'own.pem'\n");
-            assertServes(ConcordatClient.connect(file, home.resolve("c/cluster.toml"), TIMEOUT));
-            assertServes(
-                    ConcordatClient.connect(home.resolve("c/client.toml"), home.resolve("c/cluster.toml"), TIMEOUT));
         }
+        // It has no settings, and takes those of the node.toml beside it.
+        assertServes(ConcordatClient.connect(home.resolve("c/client.toml"), home.resolve("c/cluster.toml"), TIMEOUT));
+    }
+
+    @Test
+    void aMemberThatRequiresCertificatesServesTheClientsThatHaveThem() throws Exception {
+        Node first = start(forming("a"));
+        assertThat(submit(first)).isEqualTo("1");
+        assertThatThrownBy(() -> ConcordatClient.connectToPeers(peers, secret, TIMEOUT))
+                .hasMessageEndingWith("requires certificates, and has one from 'CN=company' [next: Set tls.ca.]");
+        try (ConcordatAdmin admin = administrator()) {
+            SecretFile.create(
+                    home.resolve("client.toml"),
+                    admin.addClient("shop", false) + "[tls]\nca = 'ca.pem'\ncertificate = 'own.pem'\n");
+        }
+        assertServes(ConcordatClient.connect(home.resolve("client.toml"), home.resolve("a/cluster.toml"), TIMEOUT));
         assertThatARefusedClientRecovers();
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         new NodeMetrics(first).bindTo(registry);
@@ -136,15 +143,22 @@ class CertifiedMembersTest {
     private void assertThatARefusedClientRecovers() throws Exception {
         KeyPair other = KeyPairGenerator.getInstance("EC").generateKeyPair();
         Path trusted = Files.writeString(home.resolve("trusted.pem"), certificate("company", other, other));
-        try (ConcordatClient client = ClientBuilder.files(home.resolve("client.toml"), home.resolve("c/cluster.toml"))
+        try (ConcordatClient client = ClientBuilder.files(home.resolve("client.toml"), home.resolve("a/cluster.toml"))
                 .set("tls.ca", trusted.toString())
                 .connect()) {
             assertThatThrownBy(() -> client.counters().add("y", 1).join().orThrow())
-                    .hasMessageContaining("the node is not trusted");
+                    .hasMessageContaining("the node is not trusted")
+                    .hasMessageNotContaining("revoked");
             Files.writeString(trusted, Files.readString(home.resolve("ca.pem")));
             eventually(
                     "the client is served", () -> client.counters().add("y", 1).join() instanceof Value);
         }
+    }
+
+    private ConcordatAdmin administrator() {
+        ClientBuilder builder = ClientBuilder.peers(peers, secret).timeout(TIMEOUT);
+        tls.forEach(builder::set);
+        return builder.connectAsAdmin();
     }
 
     private NodeBuilder forming(String self) {
