@@ -81,7 +81,7 @@ public final class Applier {
     private final AwaitedStates awaited;
     private @Nullable GroupMachine machine;
     /** Not null while the next refresh is a late one. */
-    private Loop.@Nullable Timer idleRefresh;
+    private volatile Loop.@Nullable Timer idleRefresh;
 
     private volatile SortedMap<String, Long> metrics;
     private volatile long applied;
@@ -229,8 +229,9 @@ public final class Applier {
 
     /** The machine was called, so its metrics may change. */
     private void refreshSoon() {
-        if (idleRefresh != null) {
-            idleRefresh.cancel();
+        Loop.Timer late = idleRefresh;
+        if (late != null) {
+            late.cancel();
             idleRefresh = null;
             loop.schedule(REFRESH_NANOS, guarded(this::refresh));
         }
@@ -588,6 +589,10 @@ public final class Applier {
         snapshots.stop();
         hasher.views().stop();
         calls.cancel();
+        Loop.Timer late = idleRefresh;
+        if (late != null) {
+            late.cancel();
+        }
     }
 
     public long stateBytes() {

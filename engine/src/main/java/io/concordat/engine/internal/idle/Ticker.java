@@ -8,6 +8,7 @@ import io.concordat.protocol.TurnRule;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.Invariant;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +80,8 @@ public final class Ticker {
         become(Activity.STOPPED);
         quiescence.withdraw();
         turn.release();
+        // They would keep the replica in the heap for up to half a minute.
+        Stream.of(next, deadlineWatch).filter(Objects::nonNull).forEach(Loop.Timer::cancel);
     }
 
     /** The replica has written or executed something. */
