@@ -4,6 +4,7 @@ import io.concordat.change.Configuration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** A running node. Thread-safe. */
 public interface Node extends AutoCloseable {
@@ -67,6 +68,17 @@ public interface Node extends AutoCloseable {
     /** From now on, {@code observer} gets the commands and queries of all groups, in place of an earlier one. */
     default void observeCalls(CallObserver observer) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot observe its calls");
+    }
+
+    /**
+     * As {@link #whileLeading}, for every group of {@code type}, including those that are created later. The removal of
+     * a group interrupts its task.
+     *
+     * @param tasks gets the name of the group before each run, on the thread of that run
+     * @throws IllegalArgumentException if this node does not host the type
+     */
+    default AutoCloseable whileLeadingEach(String type, Function<String, LeaderTask> tasks) {
+        throw new UnsupportedOperationException(getClass().getName() + " runs no tasks");
     }
 
     /** Why this node is not ready, for all its groups; empty if it is ready. Never blocks. */

@@ -8,6 +8,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
+import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKey;
@@ -61,6 +62,11 @@ public interface ProofRules {
      * @param boundary the entry before the first one in the log
      */
     Audit examine(ProofContext proofContext, int self, LogTail boundary);
+
+    /** As above, with the settings that the protocol has started with. They can decide who may propose. */
+    default Audit examine(ProofContext proofContext, int self, LogTail boundary, Settings epoch) {
+        return examine(proofContext, self, boundary);
+    }
 
     /** Why {@code certificate} does not prove that the group decided this digest at this index, or null if it does. */
     @Nullable

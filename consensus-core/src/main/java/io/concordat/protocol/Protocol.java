@@ -1,5 +1,6 @@
 package io.concordat.protocol;
 
+import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Hash;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.runtime.Invariant;
@@ -42,6 +43,11 @@ public interface Protocol {
      */
     default long leadsFrom() {
         return 0;
+    }
+
+    /** Whether this leader has proposed {@code entry}, which the others have decided, in its present term. */
+    default boolean hasProposed(LogEntry entry) {
+        return false;
     }
 
     /** Whether a leader accepts a proposal now. If not, it is asked again after the next event. */

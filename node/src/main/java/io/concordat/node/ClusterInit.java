@@ -98,6 +98,7 @@ public record ClusterInit(
                 .withRevision(Revisions.NEWEST);
         MachineCatalog.checkServices(services, cluster.settings());
         ConfigKeys.limits(cluster.settings());
+        ConfigurationChecks.ofPriorities(cluster.settings(), cluster.roster());
         ConfigurationChecks.ofGroupLimits(
                 cluster.settings(), groups.stream().map(GroupEntry::name).toList());
         return OutputDirectory.fill(directory, () -> {

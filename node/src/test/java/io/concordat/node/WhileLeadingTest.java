@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
 import io.concordat.bytes.Bytes;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -38,9 +39,12 @@ class WhileLeadingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
-    void aTaskOutlastsAChangeAndMovesToTheNextLeaderWithAllCommands(String protocol) throws Exception {
+    void aTaskOutlastsChangesAndMovesToTheNextLeaderWithAllCommands(String protocol) throws Exception {
         TestCluster.Builder builder = protocol.equals("raft") ? TestCluster.raft(3) : TestCluster.pbft(4);
-        try (TestCluster cluster = builder.host("tally", Tally::new).start()) {
+        try (TestCluster cluster = builder.set("leader.move-after", "0s")
+                .host("tally", Tally::new)
+                .hostType("tenant", name -> new Tally())
+                .start()) {
             cluster.group("tally").submit(Bytes.utf8("first")).get().orThrow();
             for (int member : cluster.members()) {
                 cluster.node(member).whileLeading("tally", task(cluster.node(member), "tally"));
@@ -48,7 +52,7 @@ class WhileLeadingTest {
             Run first = runs.take();
             assertThat(first.count()).isEqualTo("1");
 
-            cluster.set("snapshot.every-commands", "5000");
+            aTenantHasATaskUntilItIsRemoved(cluster);
             cluster.group("tally").submit(Bytes.utf8("second")).get().orThrow();
             assertThat(first.ended().getCount()).as("it still runs").isOne();
 
@@ -65,5 +69,19 @@ class WhileLeadingTest {
             assertThat(second.fence()).isGreaterThan(first.fence());
             assertThat(second.count()).isEqualTo("2");
         }
+    }
+
+    private void aTenantHasATaskUntilItIsRemoved(TestCluster cluster) throws Exception {
+        assertThatThrownBy(() -> cluster.node(1).whileLeadingEach("tally", tenant -> fence -> {}))
+                .hasMessage("this node hosts no type 'tally'; it hosts [tenant]");
+        for (int member : cluster.members()) {
+            cluster.node(member).whileLeadingEach("tenant", tenant -> task(cluster.node(member), tenant));
+        }
+        cluster.createGroups("tenant", List.of("acme"));
+        Run ofTenant = runs.take();
+        int number = cluster.configuration().group("acme").orElseThrow().id();
+        assertThat(ofTenant.node()).as("the first in its order").isEqualTo(1 + number);
+        cluster.removeGroups(List.of("acme"));
+        ofTenant.ended().await();
     }
 }

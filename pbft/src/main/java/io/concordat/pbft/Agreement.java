@@ -91,6 +91,13 @@ final class Agreement {
         return Math.max(reproposed, execution.decidedElsewhere()) + 1;
     }
 
+    /** At the primary. */
+    boolean hasProposed(Batch batch) {
+        Slot slot = core.slots.find(batch.index());
+        Statement own = slot == null ? null : slot.proposalOf(core.view.number());
+        return own != null && own.digest().equals(batch.digest(core.context));
+    }
+
     /** Whether the next slot was decided without this primary. Then the others are in a later view. */
     private boolean overtaken() {
         Slot slot = core.slots.find(next);

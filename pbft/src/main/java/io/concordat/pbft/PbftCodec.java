@@ -232,7 +232,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
     /** Checks signatures. The verifier caches results, so each signature is checked once. Stateless, thread-safe. */
     record SignatureChecks(SignatureContext signatureContext) {
         Quorums quorums() {
-            return Quorums.of(signatureContext.members());
+            return Quorums.of(signatureContext.members(), signatureContext.context(), signatureContext.settings());
         }
 
         PbftConfig config(Limits limits) {

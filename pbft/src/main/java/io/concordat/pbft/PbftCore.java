@@ -56,7 +56,7 @@ final class PbftCore {
         }
         this.self = start.self();
         this.context = start.context();
-        this.quorums = Quorums.of(start.members());
+        this.quorums = Quorums.of(start.members(), context, start.settings());
         this.config = PbftConfig.of(start.settings(), start.limits());
         this.limits = start.limits();
         this.guard = new SigningGuard(signer, context, self);

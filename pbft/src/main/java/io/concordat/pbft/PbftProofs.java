@@ -44,7 +44,12 @@ final class PbftProofs implements ProofRules {
 
     @Override
     public Audit examine(ProofContext proofContext, int self, LogTail boundary) {
-        return new RecordAudit(proofContext, self, boundary);
+        return examine(proofContext, self, boundary, Settings.NONE);
+    }
+
+    @Override
+    public Audit examine(ProofContext proofContext, int self, LogTail boundary, Settings epoch) {
+        return new RecordAudit(proofContext, self, boundary, epoch);
     }
 
     @Override
@@ -168,11 +173,11 @@ final class PbftProofs implements ProofRules {
         private @Nullable CheckpointCertificate stable;
         private @Nullable CheckpointCertificate marked;
 
-        RecordAudit(ProofContext proofContext, int self, LogTail boundary) {
+        RecordAudit(ProofContext proofContext, int self, LogTail boundary, Settings epoch) {
             this.proofContext = proofContext;
             this.self = self;
             this.boundary = boundary;
-            this.quorums = Quorums.of(proofContext.members());
+            this.quorums = Quorums.of(proofContext.members(), proofContext.context(), epoch);
             this.checks = PbftProofs.checks(proofContext);
         }
 

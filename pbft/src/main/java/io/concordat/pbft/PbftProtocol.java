@@ -1,6 +1,7 @@
 package io.concordat.pbft;
 
 import io.concordat.batch.Bundle;
+import io.concordat.batch.LogEntry;
 import io.concordat.change.internal.Rotation;
 import io.concordat.error.ErrorCode;
 import io.concordat.pbft.PbftMessage.Beat;
@@ -274,6 +275,11 @@ public final class PbftProtocol implements Protocol {
     @Override
     public long leadsFrom() {
         return role().leads() ? agreement.firstOwn() : 0;
+    }
+
+    @Override
+    public boolean hasProposed(LogEntry entry) {
+        return role().leads() && agreement.hasProposed(entry.batch());
     }
 
     @Override

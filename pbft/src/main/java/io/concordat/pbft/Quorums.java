@@ -1,7 +1,10 @@
 package io.concordat.pbft;
 
+import io.concordat.batch.GroupContext;
+import io.concordat.change.internal.LeaderOrder;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
+import io.concordat.config.Settings;
 import io.concordat.config.internal.FaultModel;
 import java.util.List;
 
@@ -9,11 +12,18 @@ import java.util.List;
  * The members and the sizes of their quorums. At most f = (n-1)/3 of n members are Byzantine. Two quorums share
  * more than f members, so they share a correct one.
  */
-record Quorums(List<Integer> members) {
+record Quorums(List<Integer> members, List<Integer> primaries) {
     Quorums {
         members = List.copyOf(members);
+        primaries = List.copyOf(primaries);
     }
 
+    /** {@code epoch}: the settings with which the group runs in the epoch of {@code membership}. */
+    static Quorums of(Membership membership, GroupContext context, Settings epoch) {
+        return new Quorums(of(membership).members(), LeaderOrder.of(membership, context.group(), epoch));
+    }
+
+    /** Without primaries, for certificates that name none: those of decisions and checkpoints. */
     static Quorums of(Membership membership) {
         long keys =
                 membership.members().stream().map(Member::publicKey).distinct().count();
@@ -22,7 +32,7 @@ record Quorums(List<Integer> members) {
                     "two members have the same public key, so one replica would have two votes."
                             + " Give each member a key of its own.");
         }
-        return new Quorums(membership.members().stream().map(Member::node).toList());
+        return new Quorums(membership.members().stream().map(Member::node).toList(), List.of());
     }
 
     int size() {
@@ -53,8 +63,8 @@ record Quorums(List<Integer> members) {
         return members.contains(node);
     }
 
-    /** Each view has the next member as its primary. */
+    /** Each view has the next member in the group's {@link LeaderOrder} as its primary. */
     int primary(long view) {
-        return members.get((int) (view % size()));
+        return primaries.get((int) (view % size()));
     }
 }

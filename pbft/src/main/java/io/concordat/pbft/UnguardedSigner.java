@@ -38,7 +38,7 @@ public final class UnguardedSigner {
         }
         this.signer = key;
         this.context = start.context();
-        this.quorums = Quorums.of(start.members());
+        this.quorums = Quorums.of(start.members(), start.context(), start.settings());
         this.self = start.self();
     }
 

@@ -38,7 +38,7 @@ class PbftConfigTest {
 
     @Test
     void F20_settingsWithALongerNewViewThanAFrameAreRefused() {
-        Quorums ten = new Quorums(IntStream.rangeClosed(1, 10).boxed().toList());
+        Quorums ten = new Quorums(IntStream.rangeClosed(1, 10).boxed().toList(), List.of());
 
         assertThatCode(() -> config(64).requireFrames(ten, Limits.DEFAULTS)).doesNotThrowAnyException();
         assertThatCode(() -> config(1_024).requireFrames(TestSignatures.FOUR, Limits.DEFAULTS))

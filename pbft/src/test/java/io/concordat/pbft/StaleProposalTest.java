@@ -3,6 +3,7 @@ package io.concordat.pbft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Batch;
+import io.concordat.batch.LogEntry;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Body;
@@ -48,6 +49,10 @@ class StaleProposalTest {
                 .isEqualTo(group.member(1).executed() + 1);
         assertThat(group.member(2).protocol.leadsFrom()).isEqualTo(2);
         assertThat(group.member(3).protocol.leadsFrom()).isZero();
+
+        LogEntry decided = group.member(2).entries().get(1);
+        assertThat(group.member(1).protocol.hasProposed(decided)).isFalse();
+        assertThat(group.member(2).protocol.hasProposed(decided)).isTrue();
     }
 
     @Test

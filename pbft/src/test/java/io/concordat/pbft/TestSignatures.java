@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class TestSignatures {
     static final GroupContext CONTEXT = new GroupContext(Bytes.wrap(new byte[16]), 0, 0);
     static final PbftConfig CONFIG = PbftConfig.of(Settings.NONE, Limits.DEFAULTS);
-    static final Quorums FOUR = new Quorums(List.of(1, 2, 3, 4));
+    static final Quorums FOUR = new Quorums(List.of(1, 2, 3, 4), List.of(1, 2, 3, 4));
     static final Hash A = Hash.of(Bytes.utf8("a"));
     static final Hash B = Hash.of(Bytes.utf8("b"));
 

@@ -21,19 +21,36 @@ final class ApplyCursor {
     private long submitted;
     private long bytesRunning;
     private long readToken;
+    private long applied;
+
+    /** A commit index that has yet to be executed, and since when. */
+    private long goal;
+
+    private long goalAt;
 
     ApplyCursor(RaftLog log, RaftConfig config, StepOutput out, long executed) {
         this.log = log;
         this.config = config;
         this.out = out;
         this.submitted = executed;
+        this.applied = executed;
     }
 
     void applied(long index) {
         Invariant.check(index <= submitted, "applied %d, but only %d was submitted", index, submitted);
+        applied = Math.max(applied, index);
         while (!running.isEmpty() && running.getFirst().last() <= index) {
             bytesRunning -= running.removeFirst().bytes();
         }
+    }
+
+    /** Whether a committed entry has waited for its execution for more than {@code nanos}. Ask regularly. */
+    boolean lags(long nanos, long now) {
+        if (applied >= goal) {
+            goal = log.commit();
+            goalAt = now;
+        }
+        return now - goalAt > nanos;
     }
 
     /** The last entry that was submitted, or that is part of an installed snapshot. */

@@ -25,6 +25,8 @@ final class Follower implements RoleState {
     private static final long UNSET = Long.MIN_VALUE;
     /** On probation, a replica campaigns so many election timeouts late: by then the others have had their chance. */
     private static final int RELUCTANCE = 2;
+    /** In election timeouts. As a leader, a replica that executes later than this would keep all clients waiting. */
+    private static final int EXECUTION_LAG = 4;
 
     private final RaftCore core;
     private final ForwardedReads reads;
@@ -136,7 +138,9 @@ final class Follower implements RoleState {
         acknowledge(sender);
         if (!core.recovery.stateLost()) {
             HeartbeatReply reply = new HeartbeatReply(core.term(), beat.round(), core.isFull());
-            core.out.send(sender, core.mayCampaign() && !core.onProbation() ? reply : new HealthReport.Unfit(reply));
+            boolean lags = core.applying.lags(EXECUTION_LAG * core.timeout.nanos(), core.now());
+            boolean fit = core.mayCampaign() && !core.onProbation() && !lags;
+            core.out.send(sender, fit ? reply : new HealthReport.Unfit(reply));
         }
     }
 

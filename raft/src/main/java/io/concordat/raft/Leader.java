@@ -171,7 +171,9 @@ final class Leader implements RoleState {
 
     /** {@code node} 0: the best successor. */
     void transferRequested(long requestId, int node) {
-        if (transfer.begin(requestId, node == 0 ? bestSuccessor() : node, core.now())) {
+        FollowerProgress named = followers.get(node);
+        boolean absent = named != null && (!isReachable(named) || transfer.isDisconnected(node));
+        if (transfer.begin(requestId, node == 0 ? bestSuccessor() : node, absent, core.now())) {
             handOverIfReady();
         }
     }
@@ -572,7 +574,6 @@ final class Leader implements RoleState {
 
     @Override
     public void unreachable(int node, boolean reset) {
-        transfer.unreachable(node);
         FollowerProgress progress = followers.get(node);
         if (progress != null) {
             progress.disconnected();

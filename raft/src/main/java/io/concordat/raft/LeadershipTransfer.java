@@ -6,6 +6,8 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.StepOutput;
 import io.concordat.raft.RaftMessage.TimeoutNow;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,9 @@ final class LeadershipTransfer {
     private final StepOutput out;
     private @Nullable Pending pending;
     private long releasedTerm = -1;
+
+    /** A new leader takes every member for connected until it hears otherwise, so this is kept in all roles. */
+    private final Set<Integer> disconnected = new TreeSet<>();
 
     LeadershipTransfer(int self, RaftLog log, Ballot ballot, ElectionTimeout timeout, StepOutput out) {
         this.self = self;
@@ -50,14 +55,19 @@ final class LeadershipTransfer {
         return releasedTerm == ballot.term();
     }
 
-    /** Returns whether a transfer begins; otherwise the request is answered. {@code successor} 0: none was found. */
-    boolean begin(long requestId, int successor, long now) {
+    /**
+     * Returns whether a transfer begins; otherwise the request is answered. {@code successor} 0: none was found. One
+     * that is {@code absent} is refused at once, because proposals would wait for it in vain.
+     */
+    boolean begin(long requestId, int successor, boolean absent, long now) {
         if (successor == self) {
             answer(requestId, new AdminRequest.Outcome.Leads(successor, ballot.term()));
         } else if (successor == 0) {
             refuse(requestId, ErrorCode.TRANSFER_FAILED, "no other member is reachable");
         } else if (!log.members.contains(successor)) {
             refuse(requestId, ErrorCode.NO_SUCH_NODE, "node " + successor + " is not a member of the group");
+        } else if (absent) {
+            refuse(requestId, ErrorCode.TRANSFER_FAILED, "node " + successor + " cannot be reached");
         } else if (pending != null) {
             refuse(requestId, ErrorCode.BUSY, "a transfer to node " + pending.successor() + " is in progress");
         } else {
@@ -104,9 +114,18 @@ final class LeadershipTransfer {
 
     /** Without a connection to the successor, waiting would only delay proposals. */
     void unreachable(int node) {
+        disconnected.add(node);
         if (successor() == node) {
             fail("node " + node + " cannot be reached");
         }
+    }
+
+    void connected(int node) {
+        disconnected.remove(node);
+    }
+
+    boolean isDisconnected(int node) {
+        return disconnected.contains(node);
     }
 
     private void fail(String why) {

@@ -1,5 +1,6 @@
 package io.concordat.raft;
 
+import io.concordat.batch.LogEntry;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
@@ -121,6 +122,11 @@ public final class RaftProtocol implements Protocol {
     @Override
     public long leadsFrom() {
         return roles.current() instanceof Leader leader ? leader.firstOwn() : 0;
+    }
+
+    @Override
+    public boolean hasProposed(LogEntry entry) {
+        return roles.current() instanceof Leader && entry.term() == core.term();
     }
 
     @Override
@@ -251,6 +257,7 @@ public final class RaftProtocol implements Protocol {
         @Override
         public void on(Event.PeerConnected event) {
             Long before = incarnations.put(event.node(), event.incarnation());
+            roles.transfer.connected(event.node());
             roles.current().connected(event.node(), before != null && before != event.incarnation());
         }
 
@@ -259,6 +266,7 @@ public final class RaftProtocol implements Protocol {
             if (event.reset()) {
                 core.leader.reset(event.node());
             }
+            roles.transfer.unreachable(event.node());
             roles.current().unreachable(event.node(), event.reset());
         }
 

@@ -20,7 +20,7 @@ import io.concordat.runtime.Invariant;
  */
 final class Roles {
     private final RaftCore core;
-    private final LeadershipTransfer transfer;
+    final LeadershipTransfer transfer;
     private final ForwardedReads forwardedReads;
     private final Acknowledgements acknowledgements = new Acknowledgements();
     private RoleState role;

@@ -109,6 +109,52 @@ class LeadershipTransferTest {
     }
 
     @Test
+    void aTransferToADeadOrSilentMemberIsRefusedAtOnceAndHoldsNoProposal() {
+        Bench dead = Bench.leader(3);
+        dead.replica.step(new Event.PeerUnreachable(2, true));
+        Bench silent = Bench.leader(3);
+        for (int i = 0; i < 60; i++) {
+            silent.tick(1);
+            silent.answer(3, 0);
+        }
+        TestCluster elected = TestCluster.led(3, 1);
+        elected.cut(2, 3);
+        elected.at(3).step(new Event.PeerUnreachable(2, true));
+        ask(elected.at(1), 3);
+        elected.settle();
+
+        for (TestReplica leader : List.of(dead.replica, silent.replica, elected.at(3))) {
+            ask(leader, 2);
+            assertThat(answers(leader))
+                    .containsExactly(
+                            new AdminRequest.Outcome.Refused(ErrorCode.TRANSFER_FAILED, "node 2 cannot be reached"));
+            assertThat(intakes(leader)).isEmpty();
+        }
+    }
+
+    @Test
+    void aFollowerThatIsSlowToExecuteReportsThatItIsUnfit() {
+        Bench b = new Bench(3, new Recovery.Intact(), 1, 1);
+        b.replica.executes = false;
+        b.receive(2, Bench.append(1, Bench.chain(1), 2, 2, 2));
+        assertThat(reportsUnfit(b, 15)).isFalse();
+        assertThat(reportsUnfit(b, 15)).isTrue();
+
+        b.replica.step(new Event.Applied(2));
+        assertThat(reportsUnfit(b, 1)).isFalse();
+    }
+
+    private static boolean reportsUnfit(Bench follower, int heartbeats) {
+        follower.replica.trace.clear();
+        for (int i = 0; i < heartbeats; i++) {
+            follower.tick(10);
+            follower.receive(2, new Heartbeat(1, 2, 0, 0));
+        }
+        return follower.replica.trace.stream()
+                .anyMatch(e -> e instanceof Effect.Send send && send.message() instanceof HealthReport.Unfit);
+    }
+
+    @Test
     void theSuccessorRequestsVotesAtOnceAndNamesTheTransfer() {
         Bench b = new Bench(3, new Recovery.Intact(), 1, 1);
         List<io.concordat.batch.LogEntry> chain = Bench.chain(1);

@@ -30,6 +30,7 @@ final class TestReplica {
     long incarnation;
     boolean up;
     boolean autoSync = true;
+    boolean executes = true;
     /** Off with Byzantine members: their false messages may lead to promises without a durable basis. */
     boolean audited = true;
 
@@ -156,7 +157,9 @@ final class TestReplica {
                 applied.add(entry);
                 cluster.witness(entry);
             }
-            own.add(new Event.Applied(applied.size()));
+            if (executes) {
+                own.add(new Event.Applied(applied.size()));
+            }
         } else if (effect instanceof Effect.InstallSnapshot e && autoFetch) {
             fetch(e.id());
         } else if (effect instanceof Effect.SwapState e) {

@@ -10,6 +10,7 @@ import static io.concordat.files.ConfigKey.Scope.NODE;
 
 import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.change.internal.LocalOverrides;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Rotation;
@@ -85,6 +86,12 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, FLAG, "tls", "true").means("Whether every connection uses TLS 1.3 with pinned keys."),
             ConfigKey.of(CLUSTER, FLAG, "signatures", "true")
                     .means("Whether votes, acknowledgements and the commands of clients are signed."),
+            ConfigKey.of(CLUSTER, TEXT, LeaderPriorities.KEY, "")
+                    .means("The priorities of members as leaders, by number or name, as in 1=10,2=5. Higher ones lead"
+                            + " first, and other members have priority 0."),
+            ConfigKey.of(CLUSTER, DURATION, LeaderPriorities.MOVE_AFTER, "", "0s to 86400s")
+                    .means("How long a member must be healthy before Raft leaders move to it, for its priority or to"
+                            + " spread out. By default, this is 10s. With 0s, leaders stay where they are."),
             ConfigKey.of(CLUSTER, DURATION, "raft.election-timeout", "500ms", "50ms to 60s")
                     .means("How long a follower waits for its leader before it starts an election. Each follower"
                             + " waits between one and two times this value. The timeout grows while it is too short"
@@ -428,6 +435,7 @@ public final class ConfigKeys {
         refuse(CommandLimits.violation(limits));
         try {
             GroupLimits.byGroup(settings);
+            LeaderPriorities.written(settings);
         } catch (IllegalArgumentException e) {
             throw ConfigRefused.usage(String.valueOf(e.getMessage()), "");
         }

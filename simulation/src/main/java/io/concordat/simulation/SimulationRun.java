@@ -158,6 +158,10 @@ final class SimulationRun {
                 .map(client -> new Healing(cluster, List.of(client)))
                 .toList();
         others.forEach(Healing::recover);
+        if (cluster.plan.priorities) {
+            main.awaitWantedLeader();
+            others.forEach(Healing::awaitWantedLeader);
+        }
         if (cluster.plan.leaderTasks) {
             main.awaitTasks(leaderTasks);
             others.forEach(group -> group.awaitTasks(leaderTasks));

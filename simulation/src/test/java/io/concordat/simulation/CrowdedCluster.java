@@ -186,6 +186,13 @@ final class CrowdedCluster {
         return future.join();
     }
 
+    /** Returns who leads a second later. The result of the call would arrive on a real thread. */
+    int transfer(int from, int group, int to) {
+        CompletableFuture<?> unused = member(from).host.transferLeadership(group, to);
+        pass(1_000);
+        return member(from).host.status(group).leader();
+    }
+
     int clientMachine() {
         return world.machines.client(0);
     }

@@ -23,6 +23,8 @@ class ElectionTurnsTest {
     private static final int SOME = 110;
     /** So many that one is left that has a turn on no member. */
     private static final int MANY = 160;
+    /** For counts of the groups that are awake: each move of a leader wakes one for a moment. */
+    private static final Map<String, String> NO_MOVES = Map.of("leader.move-after", "0s");
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
@@ -41,7 +43,7 @@ class ElectionTurnsTest {
 
     @Test
     void aRaftFollowerThatHangsKeepsOnlySomeGroupsAwakeAndThenCatchesUpInAll() {
-        CrowdedCluster cluster = new CrowdedCluster("raft", SOME, Map.of());
+        CrowdedCluster cluster = new CrowdedCluster("raft", SOME, NO_MOVES);
         cluster.millisUntilReady();
         cluster.member(3).crash();
         IntStream.range(0, SOME)
@@ -70,7 +72,7 @@ class ElectionTurnsTest {
 
     @Test
     void manySleepingGroupsOutlastAShortSilenceOfAMemberButNotALongOne() {
-        CrowdedCluster cluster = new CrowdedCluster("raft", MANY, Map.of());
+        CrowdedCluster cluster = new CrowdedCluster("raft", MANY, NO_MOVES);
         cluster.millisUntilReady();
         cluster.pass(8_000);
 

@@ -1,5 +1,7 @@
 package io.concordat.cli.proof;
 
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.PathArguments;
@@ -84,13 +86,16 @@ public final class VerifyCommand extends ResultCommand {
         ClusterFile cluster = ClusterFile.read(known == null ? home.resolve(ClusterFile.NAME) : known);
         List<Integer> groups =
                 cluster.groups().stream().map(ClusterFile.GroupEntry::id).toList();
+        Configuration first =
+                Configuration.first(cluster.roster(), List.of(), List.of(), cluster.settings(), cluster.revision());
         AuditTerms terms = new AuditTerms(
                 cluster.limits(),
                 cluster.genesis(),
                 Protocols.named(cluster.protocol()).proofs(),
                 new Ed25519Verifier(),
-                new LogAudit.Epochs(cluster.history(), groups, protocol -> Protocols.named(protocol)
-                        .proofs()));
+                new LogAudit.Epochs(
+                        cluster.history(), groups, EpochSettings.of(first), protocol -> Protocols.named(protocol)
+                                .proofs()));
         Verification found = OfflineVerify.verify(home.resolve(NodeFile.DATA), terms, groups);
         List<Mismatch> all = new ArrayList<>(found.mismatches());
         all.addAll(besideTheLogs(cluster));

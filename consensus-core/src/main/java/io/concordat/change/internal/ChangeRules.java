@@ -51,6 +51,7 @@ public final class ChangeRules {
         reason = reason == null ? Rotation.violation(next) : reason;
         reason = reason == null ? ofMembers(present, next) : reason;
         reason = reason == null ? ClientRights.violation(present, next) : reason;
+        reason = reason == null ? LeaderPriorities.violation(present, next) : reason;
         return reason == null ? GroupRules.violation(present, next) : reason;
     }
 

@@ -17,6 +17,7 @@ public final class EpochSettings {
     private static final String FIRST_INDEX = "epoch.first-index";
     private static final String FIRST_LEADER = "epoch.first-leader";
     private static final String RIGHTS = "epoch.rights";
+    private static final String PRIORITIES = "epoch.priorities";
 
     private EpochSettings() {}
 
@@ -35,6 +36,7 @@ public final class EpochSettings {
         values.put(FIRST_INDEX, Long.toString(start.firstIndex()));
         values.put(FIRST_LEADER, Integer.toString(start.firstLeader()));
         values.put(RIGHTS, start.rights().encode());
+        values.put(PRIORITIES, start.priorities().encode());
         // The floor is also an agreed setting, which only a restored cluster has.
         if (start.restoreFloor() > 0) {
             values.put(RestoreFloor.KEY, Long.toString(start.restoreFloor()));
@@ -59,6 +61,7 @@ public final class EpochSettings {
                 settings.number(PENDING_OF_NODE, 0, 0, Long.MAX_VALUE),
                 settings.number(FIRST_INDEX, 1, 1, Long.MAX_VALUE),
                 (int) settings.number(FIRST_LEADER, 0, 0, Integer.MAX_VALUE),
-                RightsTable.decode(settings.text(RIGHTS, "")));
+                RightsTable.decode(settings.text(RIGHTS, "")),
+                LeaderPriorities.decode(settings.text(PRIORITIES, "")));
     }
 }

@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param firstIndex the entry that holds the epoch's configuration
  * @param firstLeader the member that should lead first after a handover; 0 for none
  * @param rights of the client keys that are restricted
+ * @param priorities of the members as leaders
  */
 public record EpochStart(
         int revision,
@@ -28,11 +29,12 @@ public record EpochStart(
         long pendingOfNode,
         long firstIndex,
         int firstLeader,
-        RightsTable rights) {
+        RightsTable rights,
+        LeaderPriorities priorities) {
 
     /** Of a group that is hosted without a {@link Configuration}. */
     public static final EpochStart PLAIN =
-            new EpochStart(Revisions.OLDEST, 0, new TreeMap<>(), 0, 1, 0, RightsTable.NONE);
+            new EpochStart(Revisions.OLDEST, 0, new TreeMap<>(), 0, 1, 0, RightsTable.NONE, LeaderPriorities.NONE);
 
     public EpochStart {
         stateBytes = Collections.unmodifiableSortedMap(new TreeMap<>(stateBytes));
@@ -55,19 +57,21 @@ public record EpochStart(
                 0,
                 1,
                 0,
-                ClientRights.table(configuration));
+                ClientRights.table(configuration),
+                LeaderPriorities.of(configuration.settings(), configuration.roster()));
     }
 
     public EpochStart withRevision(int other) {
-        return new EpochStart(other, restoreFloor, stateBytes, pendingOfNode, firstIndex, firstLeader, rights);
+        return new EpochStart(
+                other, restoreFloor, stateBytes, pendingOfNode, firstIndex, firstLeader, rights, priorities);
     }
 
     public EpochStart withPendingOfNode(long bytes) {
-        return new EpochStart(revision, restoreFloor, stateBytes, bytes, firstIndex, firstLeader, rights);
+        return new EpochStart(revision, restoreFloor, stateBytes, bytes, firstIndex, firstLeader, rights, priorities);
     }
 
     public EpochStart beginningAt(long index, int leader) {
-        return new EpochStart(revision, restoreFloor, stateBytes, pendingOfNode, index, leader, rights);
+        return new EpochStart(revision, restoreFloor, stateBytes, pendingOfNode, index, leader, rights, priorities);
     }
 
     /** The bounds of the state of {@code group}. */

@@ -10,8 +10,15 @@ import org.junit.jupiter.api.Test;
 
 class EpochSettingsTest {
     private static final Settings AGREED = Settings.of(Map.of("raft.lease", "true"));
-    private static final EpochStart START =
-            new EpochStart(3, 77, new TreeMap<>(Map.of(2, 5L << 30)), 4_096, 10, 2, RightsTable.NONE);
+    private static final EpochStart START = new EpochStart(
+            3,
+            77,
+            new TreeMap<>(Map.of(2, 5L << 30)),
+            4_096,
+            10,
+            2,
+            RightsTable.NONE,
+            new LeaderPriorities(new TreeMap<>(Map.of(1, -5, 3, 10))));
 
     @Test
     void aStartTravelsWithTheAgreedSettingsAndReplacesTheOneBefore() {

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.context;
 
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.leading.LeaderMoves;
 import io.concordat.engine.internal.leading.Tenures;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.runtime.Budget;
@@ -29,6 +30,7 @@ public final class GroupParts {
     public final RepairPauses repairPauses = new RepairPauses();
     public final ExecutedRuns runs = new ExecutedRuns();
     public final Tenures tenures = new Tenures();
+    public final LeaderMoves moves = new LeaderMoves();
 
     /** Called after each change of role, term, leader or readiness. They must not block. */
     public final List<Runnable> roleListeners = new CopyOnWriteArrayList<>();

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.context;
 
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.leading.MoveSlots;
 import io.concordat.engine.internal.snapshot.PieceWindow;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime;
@@ -16,6 +17,7 @@ public final class SharedByGroups {
 
     final PieceWindow pieces = new PieceWindow();
     public final InlineTime inlineTime;
+    public final MoveSlots moveSlots = new MoveSlots();
 
     private final HostRuntime runtime;
 

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.execution;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import java.util.SortedMap;
@@ -35,6 +36,11 @@ public record ExecutionRules(SortedMap<String, String> values) {
             values.put(GroupLimits.BY_GROUP, GroupLimits.byGroup(settings).toString());
         }
         values.put(REVISION, Integer.toString(EpochSettings.decode(settings).revision()));
+        String priorities = EpochSettings.decode(settings).priorities().encode();
+        if (!priorities.isEmpty()) {
+            // They decide no result, but which stored proposals are valid under PBFT.
+            values.put(LeaderPriorities.KEY, priorities);
+        }
         values.put(MACHINE, machine.replace('\n', ' '));
         return new ExecutionRules(values);
     }
@@ -46,6 +52,10 @@ public record ExecutionRules(SortedMap<String, String> values) {
 
     public String revision() {
         return value(REVISION);
+    }
+
+    public String priorities() {
+        return value(LeaderPriorities.KEY);
     }
 
     /** How many ended sessions the state keeps; 0 if an earlier build has not recorded it. */

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.group;
 import io.concordat.batch.LogEntry;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Handover;
+import io.concordat.change.internal.LeaderOrder;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.EndedState;
 import io.concordat.engine.internal.context.GroupParts;
@@ -255,7 +256,7 @@ public final class EpochEntry {
         LoadedSnapshot restored = mark == null ? null : LoadedSnapshot.load(parts.snapshots.store, mark.id());
         List<RecordOp.Put> own = later == null ? List.of() : later.proof();
         ReplicaStart start =
-                new ReplicaStart(setup, next, log, restored, state, own, later == null ? firstLeader(next) : 0);
+                new ReplicaStart(setup, next, log, restored, state, own, later == null ? firstLeader(next, setup) : 0);
         entered = next;
         busy = false;
         owner.start(start, state != null);
@@ -266,11 +267,18 @@ public final class EpochEntry {
         }
     }
 
-    /** The old leader, or else a voter that has just shown that it runs. Members need not agree on it. */
-    private int firstLeader(EpochHistory next) {
+    /**
+     * The old leader, or the wanted one of a new group, or else a voter that has just shown that it runs. Members need
+     * not agree on it.
+     */
+    private int firstLeader(EpochHistory next, HostSetup setup) {
         Replica old = current.get();
         Set<Integer> ready = next.into(next.epoch()).handover().ready().keySet();
-        return Stream.concat(Stream.of(old == null ? 0 : old.role().leader()), ready.stream())
+        Stream<Integer> preferred = next.epoch() == next.since()
+                ? LeaderOrder.of(setup.genesis(), parts.id, setup.settings()).stream()
+                        .filter(ready::contains)
+                : Stream.of(old == null ? 0 : old.role().leader());
+        return Stream.concat(preferred, ready.stream())
                 .filter(node -> next.roster().voter(node).isPresent())
                 .findFirst()
                 .orElse(next.roster().voters().get(0).node());

@@ -94,6 +94,10 @@ final class RulesCheck {
                     + ", but cluster.toml names " + rules.revision()
                     + ". Put the file back as it was: only `concordat upgrade` raises the revision");
         }
+        if (!before.priorities().equals(rules.priorities())) {
+            throw refused("cluster.toml was edited (" + before.changeTo(rules)
+                    + "). Put the file back as it was, and change the priorities with `concordat config set`");
+        }
         long entry = firstThatDepends(before, rules, state.get());
         if (entry > 0 || (restored != null && !restored.equals(log.snapshot()))) {
             throw refused("entries from " + Math.max(entry, executed + 1)

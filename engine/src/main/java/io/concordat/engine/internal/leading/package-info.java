@@ -1,4 +1,4 @@
-/** When a program may work as the leader of a group. */
+/** Where the leader of a group should be, and when a program may work there. */
 @NullMarked
 package io.concordat.engine.internal.leading;
 

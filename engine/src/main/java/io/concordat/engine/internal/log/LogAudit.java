@@ -6,8 +6,10 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
+import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.KeyValueStore;
@@ -89,7 +91,8 @@ public final class LogAudit {
         GroupContext context = new GroupContext(cluster, group, epoch);
         LogSetup setup = new LogSetup(disk, context, genesis, node, terms.limits());
         ProofContext members = new ProofContext(context, genesis, terms.verifier(), terms.limits());
-        ProofAudit proofs = proofs(setup, terms.proofs(), members, start);
+        ProofAudit proofs =
+                proofs(setup, terms.proofs(), members, start, epochs == null ? Settings.NONE : epochs.first());
         if (proofs != null) {
             proofs.records(RecordKind.OWN_MESSAGE, 0);
             proofs.records(RecordKind.BODY, 0);
@@ -142,7 +145,10 @@ public final class LogAudit {
                 put -> mustHold(group, RecordKind.EVIDENCE, put.key().index(), epochs.evidence(put.payload())));
         // Those of earlier epochs prove nothing that the chain does not, but they have checksums.
         each(store, group, RecordKind.CERTIFICATE, put -> {});
-        ProofAudit proofs = proofs(setup, epochs.rules(history.epoch()), epochs.context(history.epoch()), start);
+        Configuration present = history.configuration();
+        Settings agreed = present == null ? Settings.NONE : EpochSettings.of(present);
+        ProofAudit proofs =
+                proofs(setup, epochs.rules(history.epoch()), epochs.context(history.epoch()), start, agreed);
         if (proofs != null) {
             proofs.records(RecordKind.OWN_MESSAGE, 0);
             proofs.records(RecordKind.BODY, epochs.firstIndex());
@@ -195,11 +201,13 @@ public final class LogAudit {
     }
 
     private static @Nullable ProofAudit proofs(
-            LogSetup setup, ProofRules rules, ProofContext members, @Nullable LogStart start) {
+            LogSetup setup, ProofRules rules, ProofContext members, @Nullable LogStart start, Settings epoch) {
         LogTail boundary = start == null ? LogTail.EMPTY : start.boundary();
         return rules.certifies()
                 ? new ProofAudit(
-                        setup.disk().store(), setup.context().group(), rules.examine(members, setup.self(), boundary))
+                        setup.disk().store(),
+                        setup.context().group(),
+                        rules.examine(members, setup.self(), boundary, epoch))
                 : null;
     }
 
@@ -253,9 +261,11 @@ public final class LogAudit {
      *
      * @param origin group 0 in epoch 0, from outside the log
      * @param firstGroups those of epoch 0
+     * @param first the {@link EpochSettings} of epoch 0
      * @param protocols their proofs, by name
      */
-    public record Epochs(EpochHistory origin, List<Integer> firstGroups, Function<String, ProofRules> protocols) {}
+    public record Epochs(
+            EpochHistory origin, List<Integer> firstGroups, Settings first, Function<String, ProofRules> protocols) {}
 
     /**
      * Verifies certificates and other signed records. Signatures take most of the time, so entries are collected, and

@@ -59,8 +59,7 @@ final class LeaderWork {
      */
     void leave(long term, List<LogEntry> fetched, boolean keepsState) {
         observe(term);
-        // Where every member takes bundles, an entry does not tell who has proposed it.
-        if (!keepsState || !fetched.stream().allMatch(entry -> !context.everyMember() && entry.term() == term)) {
+        if (!keepsState || !fetched.stream().allMatch(protocol::hasProposed)) {
             tenures.endAll();
             return;
         }

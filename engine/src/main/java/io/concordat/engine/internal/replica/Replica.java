@@ -78,6 +78,7 @@ public final class Replica extends ReplicaLoop {
     private final StatusReporter reporter;
     private final Readiness readiness;
     private final LeaderWork leaderWork;
+    private final LeaderPlacement placement;
     private final Quiescence quiescence;
     private final Ticker ticker;
     private final EffectRunner runner;
@@ -164,6 +165,7 @@ public final class Replica extends ReplicaLoop {
                 new EffectRunner.Parts(
                         progress, snapshots, gate, applier, reads, batcher, admin, ticker, peers, traffic),
                 this::roleChanged);
+        this.placement = new LeaderPlacement(context, this, protocol, admin);
         this.leaderWork = new LeaderWork(context, protocol, applier, batcher, readiness);
         refreshStatus();
     }
@@ -367,7 +369,7 @@ public final class Replica extends ReplicaLoop {
 
     /** See {@link AdminRequests#transferLeadership}. */
     public void transferLeadership(int node, Runnable then) {
-        admin.transferLeadership(node, then);
+        postAlways(() -> admin.transferLeadership(node == 0 && !stopped ? placement.heir() : node, then));
     }
 
     private void refreshStatus() {
@@ -451,6 +453,7 @@ public final class Replica extends ReplicaLoop {
     /** Batches and read rounds grow with the load. */
     @Override
     public void afterInputs() {
+        placement.afterInputs();
         leaderWork.afterInputs(role.term());
         batcher.next(now);
         Long round = reads.nextRound(now);

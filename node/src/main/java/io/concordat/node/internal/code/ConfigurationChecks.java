@@ -3,8 +3,10 @@ package io.concordat.node.internal.code;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.Roster;
 import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -58,6 +60,14 @@ public final class ConfigurationChecks {
         String tooLarge = before == null ? frames.violation() : frames.violationAfter(before);
         if (tooLarge != null) {
             throw ConfigRefused.usage(tooLarge, "limits that fit each other");
+        }
+    }
+
+    /** For a new cluster. */
+    public static void ofPriorities(Settings agreed, Roster roster) {
+        String violation = LeaderPriorities.violation(Settings.NONE, agreed, roster);
+        if (violation != null) {
+            throw ConfigRefused.usage(violation, "");
         }
     }
 

@@ -152,6 +152,15 @@ public final class MachineCatalog {
                 : ofType(type, group.versions().get(0)).of(group.name());
     }
 
+    /** The types for which the program has brought code, whether or not the cluster has them yet. */
+    public List<String> hostedTypes() {
+        return machines.entrySet().stream()
+                .filter(each -> each.getValue().values().stream().anyMatch(MachineOfType::isType))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
     private MachineOfType ofType(String type, String version) {
         Map<String, Supplier<StateMachine>> versions = machines.getOrDefault(type, Map.of());
         if (versions.values().stream().noneMatch(MachineOfType::isType)) {

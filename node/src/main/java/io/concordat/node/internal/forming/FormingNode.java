@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,6 +177,11 @@ public final class FormingNode implements Node, StartingNode {
     @Override
     public AutoCloseable whileLeading(String group, LeaderTask task) {
         return await().whileLeading(group, task);
+    }
+
+    @Override
+    public AutoCloseable whileLeadingEach(String type, Function<String, LeaderTask> tasks) {
+        return await().whileLeadingEach(type, tasks);
     }
 
     @Override

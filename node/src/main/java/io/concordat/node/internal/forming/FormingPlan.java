@@ -1,8 +1,10 @@
 package io.concordat.node.internal.forming;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.Roster;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
@@ -14,6 +16,7 @@ import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.ClusterSecret;
+import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.directory.InitialGroups;
 import io.concordat.node.internal.directory.InitialLimits;
 import io.concordat.node.internal.directory.NodeDirectory;
@@ -149,6 +152,7 @@ public record FormingPlan(
         SortedMap<String, String> settings = new TreeMap<>(agreed);
         settings.keySet().removeAll(ConfigKeys.OUTSIDE_SETTINGS);
         Protocols.checkSettings(PROTOCOL, Settings.of(settings));
+        ConfigurationChecks.ofPriorities(Settings.of(settings), withoutKeys());
         List<String> services =
                 List.of(ConfigKeys.text(Settings.of(agreed), "services").split("\\s*,\\s*"));
         List<GroupEntry> groups = InitialGroups.of(services, agreed.getOrDefault("groups", String.join(",", hosted)));
@@ -156,6 +160,15 @@ public record FormingPlan(
         all.putAll(own);
         InitialLimits.addToCluster(settings, groups.size(), Settings.of(all));
         return new ClusterFile(Bytes.EMPTY, PROTOCOL, List.of(), List.of(), List.of(), groups, Settings.of(settings));
+    }
+
+    /** The founders, with their numbers and names. */
+    private Roster withoutKeys() {
+        List<ClusterMember> members = new ArrayList<>();
+        for (Peer founder : founders) {
+            members.add(member(founder, members.size() + 1, Hash.ZERO.bytes()).asVoter(true));
+        }
+        return new Roster(PROTOCOL, members);
     }
 
     /** What the founders compare. Each value has one spelling. */

@@ -16,6 +16,7 @@ import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.code.ConfigurationChecks;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -74,7 +75,7 @@ public record LocalCluster(
                 agreed.put(name, key.portable(value));
             }
         });
-        return new ClusterFile(
+        ClusterFile file = new ClusterFile(
                         id,
                         protocol,
                         members().stream()
@@ -86,6 +87,8 @@ public record LocalCluster(
                         groups,
                         Settings.of(agreed))
                 .withRevision(revision);
+        ConfigurationChecks.ofPriorities(file.settings(), file.roster());
+        return file;
     }
 
     /** Prepares a disk that never held anything. */

@@ -28,11 +28,13 @@ import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A node in this process: its replicas, by the names of their groups. */
@@ -47,6 +49,7 @@ public abstract class HostedNode implements Node, MemberIdentity {
     private final ConfigurationListeners listeners = new ConfigurationListeners(this::configuration);
     private final @Nullable Configuration fixed;
     private final NodeKeys keys;
+    private final List<String> types;
     /** A name may be that of a removed group. */
     private final SortedMap<String, Integer> numbers = new ConcurrentSkipListMap<>();
 
@@ -60,11 +63,12 @@ public abstract class HostedNode implements Node, MemberIdentity {
      */
     public HostedNode(NodeEpochs epochs, boolean changes) throws StartRefused {
         this.keys = epochs.parts.keys();
+        this.types = epochs.parts.machines().hostedTypes();
         this.fixed = changes ? null : epochs.newest();
         this.setup = epochs.setup(epochs.newest());
         this.host = changes ? ReplicaHost.start(setup, epochs) : ReplicaHost.start(setup);
         this.meters = new MeterBindings(setup, host, epochs.gauges());
-        this.jobs = new LeaderJobs(host, () -> configuration().groups());
+        this.jobs = new LeaderJobs(host, this::configuration);
     }
 
     /** Call it after an epoch was learned or entered. */
@@ -197,7 +201,16 @@ public abstract class HostedNode implements Node, MemberIdentity {
     public AutoCloseable whileLeading(String group, LeaderTask task) {
         Objects.requireNonNull(task, "task");
         int number = number(group);
-        return jobs.add(each -> each.id() == number, name -> task);
+        return jobs.add((present, each) -> each.id() == number, name -> task);
+    }
+
+    @Override
+    public AutoCloseable whileLeadingEach(String type, Function<String, LeaderTask> tasks) {
+        Objects.requireNonNull(tasks, "tasks");
+        if (!types.contains(Objects.requireNonNull(type, "type"))) {
+            throw new IllegalArgumentException("this node hosts no type '" + type + "'; it hosts " + types);
+        }
+        return jobs.add((present, each) -> present.typeOf(each).equals(Optional.of(type)), tasks);
     }
 
     @Override

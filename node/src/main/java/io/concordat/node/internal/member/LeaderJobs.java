@@ -1,6 +1,7 @@
 package io.concordat.node.internal.member;
 
 import io.concordat.api.LeaderTask;
+import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.engine.ReplicaHost;
 import io.concordat.runtime.internal.Uninterruptibly;
@@ -12,8 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ public final class LeaderJobs implements AutoCloseable {
     private static final Duration CLOSING = Duration.ofSeconds(5);
 
     private final ReplicaHost host;
-    private final Supplier<List<GroupDefinition>> groups;
+    private final Supplier<Configuration> configuration;
 
     // Guarded by this.
     private final List<Order> orders = new ArrayList<>();
@@ -32,26 +33,27 @@ public final class LeaderJobs implements AutoCloseable {
 
     /** One call of the program. */
     private static final class Order {
-        final Predicate<GroupDefinition> concerns;
+        final BiPredicate<Configuration, GroupDefinition> concerns;
         final Function<String, LeaderTask> tasks;
         final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
         /** By the numbers of their groups, because a name may be used again. */
         final Map<Integer, LeaderJob> jobs = new TreeMap<>();
 
-        Order(Predicate<GroupDefinition> concerns, Function<String, LeaderTask> tasks) {
+        Order(BiPredicate<Configuration, GroupDefinition> concerns, Function<String, LeaderTask> tasks) {
             this.concerns = concerns;
             this.tasks = tasks;
         }
     }
 
-    LeaderJobs(ReplicaHost host, Supplier<List<GroupDefinition>> groups) {
+    LeaderJobs(ReplicaHost host, Supplier<Configuration> configuration) {
         this.host = host;
-        this.groups = groups;
+        this.configuration = configuration;
     }
 
     /** {@code tasks} is the program's code, so it is called on the thread of each run. */
-    synchronized AutoCloseable add(Predicate<GroupDefinition> concerns, Function<String, LeaderTask> tasks) {
+    synchronized AutoCloseable add(
+            BiPredicate<Configuration, GroupDefinition> concerns, Function<String, LeaderTask> tasks) {
         if (closed) {
             throw new IllegalStateException("the node is closed");
         }
@@ -66,15 +68,16 @@ public final class LeaderJobs implements AutoCloseable {
         if (orders.isEmpty()) {
             return;
         }
-        List<GroupDefinition> present = groups.get();
-        Set<Integer> numbers = present.stream().map(GroupDefinition::id).collect(Collectors.toSet());
+        Configuration present = configuration.get();
+        Set<Integer> numbers =
+                present.groups().stream().map(GroupDefinition::id).collect(Collectors.toSet());
         for (Order order : orders) {
             List.copyOf(order.jobs.keySet()).stream()
                     .filter(number -> !numbers.contains(number))
                     .map(order.jobs::remove)
                     .forEach(LeaderJob::stop);
-            present.stream()
-                    .filter(order.concerns)
+            present.groups().stream()
+                    .filter(group -> order.concerns.test(present, group))
                     .forEach(group -> order.jobs.computeIfAbsent(group.id(), number -> start(order, group)));
         }
     }

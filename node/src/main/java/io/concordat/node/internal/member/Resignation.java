@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -18,6 +19,9 @@ import java.util.function.Consumer;
 public final class Resignation implements AutoCloseable {
     /** Bounded, because all members may be in this position. */
     private static final int ATTEMPTS = 3;
+
+    /** A leadership that returns after this time was sent back for the member's priority, and has attempts again. */
+    private static final long RETURN_NANOS = 3_000_000_000L;
     /** Lets the protocol choose the member with the longest log. */
     private static final int ANY_OTHER = 0;
 
@@ -27,10 +31,16 @@ public final class Resignation implements AutoCloseable {
     public Resignation(Node node, Configuration moved) {
         for (GroupDefinition group : node.configuration().groups()) {
             AtomicInteger left = new AtomicInteger(ATTEMPTS);
+            AtomicLong lastAttempt = new AtomicLong(System.nanoTime());
             Consumer<GroupStatus> resign = status -> {
-                if (status.role().equals("leader")
-                        && (status.term() >>> Integer.SIZE) == moved.epoch()
-                        && left.getAndDecrement() > 0) {
+                if (!status.role().equals("leader") || (status.term() >>> Integer.SIZE) != moved.epoch()) {
+                    return;
+                }
+                long now = System.nanoTime();
+                if (now - lastAttempt.getAndSet(now) > RETURN_NANOS) {
+                    left.set(ATTEMPTS);
+                }
+                if (left.getAndDecrement() > 0) {
                     CompletableFuture<?> unused = node.transferLeadership(group.name(), ANY_OTHER);
                 }
             };

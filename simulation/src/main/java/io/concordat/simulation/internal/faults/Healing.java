@@ -2,6 +2,10 @@ package io.concordat.simulation.internal.faults;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.LeaderOrder;
+import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.engine.internal.epoch.Learner;
 import io.concordat.simulation.internal.clients.SimulatedClient;
 import io.concordat.simulation.internal.clients.SimulatedLeaderTasks;
@@ -20,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -31,6 +36,8 @@ public final class Healing {
     private static final long MILLI = 1_000_000;
     private static final long TICK = 10 * MILLI;
     private static final long BOUND = 30_000 * MILLI;
+    /** With the wait of a member that has failed as a leader again and again. */
+    private static final long LONGEST_PROBATION = 1_200_000 * MILLI;
     /** Longer than a hanging write, a full link or a connection to an ended incarnation can last. */
     private static final long REMNANTS_BOUND = 10_000 * MILLI;
 
@@ -110,6 +117,23 @@ public final class Healing {
                     return done;
                 },
                 () -> "learner " + learner.number + " leaves all reads to the voters; " + describe());
+    }
+
+    /** Under Raft a member of the highest priority comes to lead. Under PBFT, the member whose view it is. */
+    public void awaitWantedLeader() {
+        Configuration newest = cluster.epochs.newest();
+        LeaderPriorities priorities = LeaderPriorities.of(newest.settings(), newest.roster());
+        List<Integer> order = LeaderOrder.of(newest.membership(), group, EpochSettings.of(newest));
+        Predicate<SimulatedNode> wanted = node -> newest.roster().byzantine()
+                ? node.number == order.get((int) (node.monitor(group).term() % order.size()))
+                : priorities.of(node.number) == priorities.of(order.get(0));
+        await(
+                "leader-where-wanted",
+                LONGEST_PROBATION,
+                () -> nodes().stream()
+                        .filter(node -> node.monitor(group).leads())
+                        .allMatch(wanted),
+                () -> "the order is " + order + "; " + describe());
     }
 
     public void awaitTasks(SimulatedLeaderTasks tasks) {

@@ -7,6 +7,7 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.Right;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.GroupRegistry;
+import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.change.internal.Revisions;
 import io.concordat.change.internal.RightsTable;
 import io.concordat.config.Limits;
@@ -70,7 +71,16 @@ final class NextConfigurations {
         };
     }
 
+    private Configuration priorities(Configuration present) {
+        List<Integer> nodes =
+                present.roster().members().stream().map(ClusterMember::node).toList();
+        return present.withSetting(LeaderPriorities.KEY, SeededSettings.priorities(nodes, random));
+    }
+
     private Configuration setting(Configuration present) {
+        if (cluster.plan.priorities && present.revision() >= LeaderPriorities.REVISION && random.chance(0.4)) {
+            return priorities(present);
+        }
         Map.Entry<String, List<String>> setting = any(SETTINGS);
         boolean given = cluster.plan.settings.values().keySet().stream()
                 .anyMatch(key -> key.equals(setting.getKey()) || key.equals("raft.max-clock-drift"));

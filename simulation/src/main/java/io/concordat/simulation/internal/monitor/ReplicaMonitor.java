@@ -558,6 +558,11 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
+        public boolean hasProposed(LogEntry entry) {
+            return inner.hasProposed(entry);
+        }
+
+        @Override
         public long catchUpIndex() {
             return inner.catchUpIndex();
         }

@@ -50,9 +50,11 @@ public final class SeededMix {
             plan.staleReads |= plan.load == null && random.chance(0.3);
         }
         plan.leaderTasks |= plan.load == null && random.chance(0.4);
+        plan.priorities |= plan.load == null && random.chance(0.3);
         plan.mix += "limiter=" + plan.limiter + " invalidChanges=" + plan.invalidChanges + " oneElectionTurn="
                 + plan.oneElectionTurn + " lateRollbacks=" + plan.lateRollbacks + " listeners=" + plan.listeners
-                + " staleReads=" + plan.staleReads + " leaderTasks=" + plan.leaderTasks + " "
+                + " staleReads=" + plan.staleReads + " leaderTasks=" + plan.leaderTasks + " priorities="
+                + plan.priorities + " "
                 + settings;
         settings.putAll(plan.settings.values());
         plan.settings = Settings.of(settings);

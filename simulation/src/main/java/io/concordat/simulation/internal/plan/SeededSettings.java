@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.plan;
 
+import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;
@@ -9,6 +10,8 @@ import io.concordat.simulation.internal.cpu.Load;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The settings that a seed chooses, so that options which only some runs use meet all faults. The plan has
@@ -26,6 +29,8 @@ public final class SeededSettings {
     public static final List<String> CHECKPOINTS = List.of("8", "16", "64");
     /** A random source of its own, so that limits change nothing else in a seed. */
     private static final long LIMITS_SEED = 0x7469676874L;
+
+    private static final long PRIORITIES_SEED = 0x7072696FL;
 
     /** A change must fit into a bundle. */
     private static final int CHANGE_BYTES = 4 << 10;
@@ -75,6 +80,20 @@ public final class SeededSettings {
         }
         // A group stores as many ended sessions as it may have open. With few, old requests meet the other defence.
         return plan.byzantineNodes > 0 && seed % 2 != 0 ? withFewSessions(limits, plan) : limits;
+    }
+
+    /** Few different values, so that some members are equals. */
+    public static String priorities(List<Integer> nodes, RandomSource random) {
+        return nodes.stream().map(node -> node + "=" + (random.below(3) - 1)).collect(Collectors.joining(","));
+    }
+
+    /** {@code drawn} with priorities of the first members, and a wait so short that leaders move between the faults. */
+    public static Settings withPriorities(Settings drawn, int nodes, long seed) {
+        TreeMap<String, String> values = new TreeMap<>(drawn.values());
+        List<Integer> all = IntStream.rangeClosed(1, nodes).boxed().toList();
+        values.putIfAbsent(LeaderPriorities.KEY, priorities(all, new SeededRandom(seed ^ PRIORITIES_SEED)));
+        values.putIfAbsent(LeaderPriorities.MOVE_AFTER, "200ms");
+        return Settings.of(values);
     }
 
     /** Not in the seeds with few sessions: lock clients need more. */

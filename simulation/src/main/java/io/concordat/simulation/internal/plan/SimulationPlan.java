@@ -86,6 +86,9 @@ public final class SimulationPlan implements Cloneable {
     /** The program of each member has a task that runs while it leads. */
     public boolean leaderTasks;
 
+    /** The members have priorities as leaders, which an administrator may change. */
+    public boolean priorities;
+
     public boolean invalidChanges;
     public boolean lateRollbacks;
 

@@ -7,6 +7,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;
@@ -98,7 +99,10 @@ public abstract class SimulatedWorld implements VirtualTime.Observer {
         this.network = new SimulatedNetwork(
                 time, random.split(), machines.nodes(), machines.others(), limits.connectionOutboundBytes());
         network.distance(plan.delayNanos, plan.bytesPerSecond);
-        this.settings = SeededSettings.draw(plan.settings, random.split(), random.split());
+        Settings drawn = SeededSettings.draw(plan.settings, random.split(), random.split());
+        this.settings = plan.priorities && changes.revision() >= LeaderPriorities.REVISION
+                ? SeededSettings.withPriorities(drawn, plan.nodes, seed)
+                : drawn;
         this.first = firstConfiguration();
     }
 
