@@ -15,6 +15,7 @@ import io.concordat.simulation.internal.plan.FaultSelection;
 import io.concordat.simulation.internal.plan.GreyFault;
 import io.concordat.simulation.internal.plan.HandoverStep;
 import io.concordat.simulation.internal.plan.SeededCpu;
+import io.concordat.simulation.internal.plan.SeededGrey;
 import io.concordat.simulation.internal.plan.SeededMix;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import io.concordat.simulation.internal.shrinking.Shrinker;
@@ -116,13 +117,14 @@ public final class Simulation {
      * {@code cpu} selects {@code slow-cpu}, {@code shared-cpu} and {@code cold-start}. {@code all} has them in some
      * seeds. A list that names any of them, and no changes, runs every seed on busy machines, which must show progress
      * under load. {@code grey} selects {@code wrong-mtu}, {@code worn-disk}, {@code silent-host} and
-     * {@code thin-uplink}.
+     * {@code thin-uplink}. {@code all} has them in some seeds, and a list that names any of them in every seed.
      */
     public Simulation faults(String names) {
         FaultSelection selection = FaultSelection.parse(names);
         return changed(p -> {
             p.faults = selection.faults();
-            p.greyFaults = selection.grey();
+            p.greyFaults = selection.grey().faults();
+            p.greyFaultsInEverySeed = selection.grey().named();
             p.changes = selection.changes();
             p.changesInEverySeed = selection.named();
             p.cpuFaults = selection.cpu().faults();
@@ -345,7 +347,7 @@ public final class Simulation {
     /** With other clients, for tests of the invariants. */
     SimulationResult run(long seed, Supplier<ClientBehaviour> behaviours) {
         Supplier<SimulationResult> run =
-                () -> new SimulationRun(SeededMix.of(SeededCpu.of(plan, seed), seed), seed, behaviours).run();
+                () -> new SimulationRun(SeededMix.of(SeededCpu.of(SeededGrey.of(plan, seed), seed), seed), seed, behaviours).run();
         return plan.trace.on() ? run.get() : Logs.muted(run);
     }
 }

@@ -127,7 +127,8 @@ public final class SimCommand extends ResultCommand {
             description = {
                 "The faults to inject (default all). With changes, an administrator changes the cluster in"
                         + " every seed.",
-                "With cpu, every seed runs under load, with slow-cpu, shared-cpu and cold-start."
+                "With cpu, every seed runs under load, with slow-cpu, shared-cpu and cold-start.",
+                "With grey, every seed has half-broken hosts: wrong-mtu, worn-disk, silent-host and thin-uplink."
             })
     private String faults = "all";
 

@@ -17,13 +17,16 @@ import java.util.stream.Stream;
  * @param named whether the list names changes, so that every seed has some. {@code all} leaves some seeds in epoch 0
  */
 public record FaultSelection(
-        Set<FaultKind> faults, Set<ChangeKind> changes, boolean named, CpuSelection cpu, Set<GreyFault> grey) {
+        Set<FaultKind> faults, Set<ChangeKind> changes, boolean named, CpuSelection cpu, GreySelection grey) {
     private static final String CHANGES = "changes";
     private static final String CPU = "cpu";
     private static final String GREY = "grey";
 
     /** @param named whether the list names them, so that every seed has them. {@code all} leaves most seeds without */
     public record CpuSelection(Set<CpuFault> faults, boolean named) {}
+
+    /** @param named as for the CPUs */
+    public record GreySelection(Set<GreyFault> faults, boolean named) {}
 
     /** Throws {@link IllegalArgumentException} for an unknown name. */
     public static FaultSelection parse(String text) {
@@ -61,7 +64,8 @@ public record FaultSelection(
                 implied ? EnumSet.allOf(ChangeKind.class) : named,
                 !named.isEmpty(),
                 new CpuSelection(implied ? EnumSet.allOf(CpuFault.class) : cpu, !cpu.isEmpty()),
-                grey);
+                new GreySelection(
+                        grey.isEmpty() && words.contains("all") ? EnumSet.allOf(GreyFault.class) : grey, !grey.isEmpty()));
     }
 
     private static String names() {

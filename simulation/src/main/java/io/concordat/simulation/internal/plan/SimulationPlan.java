@@ -31,6 +31,7 @@ public final class SimulationPlan implements Cloneable {
     public boolean changesInEverySeed;
 
     public Set<GreyFault> greyFaults = Set.of();
+    public boolean greyFaultsInEverySeed;
 
     public Set<CpuFault> cpuFaults = Set.of();
     public boolean cpuFaultsInEverySeed;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.simulation.FaultKind;
+import io.concordat.simulation.internal.plan.FaultSelection.GreySelection;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class FaultSelectionTest {
@@ -12,6 +14,16 @@ class FaultSelectionTest {
         assertThat(FaultKind.parse("crash,one-way")).containsExactlyInAnyOrder(FaultKind.CRASH, FaultKind.ONE_WAY);
         assertThat(FaultKind.parse("all")).containsExactlyInAnyOrder(FaultKind.values());
         assertThat(FaultKind.parse("none")).isEmpty();
+    }
+
+    @Test
+    void allHasHalfBrokenHostsInSomeSeedsAndANameInEverySeed() {
+        assertThat(FaultSelection.parse("all,cpu").grey())
+                .isEqualTo(new GreySelection(Set.of(GreyFault.values()), false));
+        assertThat(FaultSelection.parse("grey").grey()).isEqualTo(new GreySelection(Set.of(GreyFault.values()), true));
+        assertThat(FaultSelection.parse("crash,wrong-mtu").grey())
+                .isEqualTo(new GreySelection(Set.of(GreyFault.WRONG_MTU), true));
+        assertThat(FaultSelection.parse("crash").grey().faults()).isEmpty();
     }
 
     @Test
