@@ -148,6 +148,17 @@ tests:
         exp_alerts:
           - exp_labels: {job: concordat, node: "1", severity: warning}
             exp_annotations: {summary: "One in 100 synced writes of node 1 takes more than 250 ms."}
+  # One write is slow, and a later one hangs.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_sync_wait_seconds{job="concordat",node="1"}', values: 0 2 0 30 90}
+    alert_rule_test:
+      - {alertname: ConcordatSyncHangs, eval_time: 1m}
+      - alertname: ConcordatSyncHangs
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: concordat, node: "1", severity: warning}
+            exp_annotations: {summary: "A synced write of node 1 hangs. Check its disk."}
   # One burst of BUSY is no alert.
   - interval: 1m
     input_series:

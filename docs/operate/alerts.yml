@@ -121,6 +121,13 @@ groups:
         annotations:
           summary: "One in 100 synced writes of node {{ or $labels.exported_node $labels.node }} takes more than 250 ms."
 
+      # The histogram counts a write only when it has returned.
+      - alert: ConcordatSyncHangs
+        expr: concordat_sync_wait_seconds > 10
+        labels: {severity: warning}
+        annotations:
+          summary: "A synced write of node {{ or $labels.exported_node $labels.node }} hangs. Check its disk."
+
       - alert: ConcordatOverloaded
         expr: sum by (job, group) (rate(concordat_refused_busy_total[5m])) > 1
         for: 10m
