@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.config.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -40,6 +42,28 @@ class PipelineTest {
         assertThat(nodes.arrived)
                 .extracting(FakeNodes.Arrived::commands)
                 .containsExactly(List.of("b", "c"), List.of("d", "e", "f"));
+    }
+
+    @Test
+    void aSecondBundleWaitsIfTheNodeWouldRefuseItForTheBytesOfTheFirst() {
+        ClientFixture tight =
+                new ClientFixture(7, Limits.DEFAULTS.with(Map.of("bundleBytes", 8_000, "sessionPendingBytes", 9_000)));
+        ClientSession session = tight.openSession();
+        String large = "x".repeat(7_000);
+        for (String command : List.of(large, large, "small")) {
+            submit(session, command);
+            tight.settle();
+        }
+        assertThat(tight.nodes.arrived).hasSize(1);
+
+        tight.nodes.execute(tight.nodes.next());
+        tight.settle();
+        submit(session, "fits");
+        submit(session, "y".repeat(7_995));
+        tight.settle();
+        assertThat(tight.nodes.arrived)
+                .extracting(FakeNodes.Arrived::commands)
+                .containsExactly(List.of(large, "small"), List.of("fits"));
     }
 
     @Test

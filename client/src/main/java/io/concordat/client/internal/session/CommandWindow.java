@@ -30,6 +30,9 @@ final class CommandWindow {
     /** Counted for each command besides its bytes, so that empty commands are bounded too. */
     static final int OVERHEAD = 64;
 
+    /** Ample for the headers and signatures of the bundles in flight. */
+    private static final int HEADERS = 1 << 10;
+
     private Limits limits;
     private final AtomicLong held;
     private final ArrayDeque<PendingCommand> queue = new ArrayDeque<>();
@@ -130,9 +133,12 @@ final class CommandWindow {
         return true;
     }
 
-    /** The next bundle: first commands to repeat, then new ones. Null when there are none. */
+    /** The next bundle: first commands to repeat, then new ones. Null when there are none, or no room for them. */
     @Nullable
     Sending nextSending() {
+        if (overfillsSession()) {
+            return null;
+        }
         long first = sendAt;
         int size = 0;
         long deadline = Long.MIN_VALUE;
@@ -157,6 +163,39 @@ final class CommandWindow {
         }
         boolean same = again != null && again.count() == commands.size();
         return commands.isEmpty() ? null : new Sending(first, commands, deadline, same ? again : null);
+    }
+
+    /**
+     * Whether the next bundle and those in flight exceed what a node admits for one session. The node would refuse it
+     * even while idle, and each refusal costs a pause of up to a second, so a backlog would never shrink.
+     */
+    private boolean overfillsSession() {
+        long room = limits.sessionPendingBytes() - HEADERS;
+        if (held.get() <= room) {
+            return false;
+        }
+        long sent = 0;
+        for (long number = base; number < sendAt; number++) {
+            sent += at(number).resolved ? 0 : 4 + at(number).bytes.length();
+        }
+        return sent > 0 && sent + limits.bundleBytes() > room && sent + sizeOfNextBundle() > room;
+    }
+
+    /** At most. */
+    private long sizeOfNextBundle() {
+        Iterator<PendingCommand> queued = queue.iterator();
+        long size = 0;
+        for (long number = sendAt; number < sendAt + limits.bundleCommands(); number++) {
+            if (number >= next && !queued.hasNext()) {
+                break;
+            }
+            long more = 4L + (number < next ? at(number) : queued.next()).bytes.length();
+            if (size + more > limits.bundleBytes()) {
+                break;
+            }
+            size += more;
+        }
+        return size;
     }
 
     /**
