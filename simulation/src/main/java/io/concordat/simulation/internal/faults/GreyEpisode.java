@@ -81,7 +81,7 @@ public final class GreyEpisode {
 
     /** Lets time pass until the fault is over. */
     public void run(GreyFault kind, SimulatedNode node) {
-        // PBFT has no rule that replaces a primary for being slow.
+        // PBFT has no rule that replaces a primary for being slow, and such a primary may not carry the load.
         boolean setsThePace = node.monitor.role() == Role.PRIMARY && kind == GreyFault.WORN_DISK;
         HealthInvariants invariants = new HealthInvariants(checks, kind.word() + " of node " + node.number);
         clients.forEach(client -> client.rest(true));
@@ -105,10 +105,10 @@ public final class GreyEpisode {
             pass(STEP_MILLIS);
         }
         pass(TIMEOUT_MILLIS);
-        if (!checks.broken()) {
+        if (!checks.broken() && setsThePace) {
+            invariants.goesOn(executed.get((int) (SETTLING_MILLIS / STEP_MILLIS)), newestExecuted(), SETTLING_MILLIS);
+        } else if (!checks.broken()) {
             invariants.quorumServes(sample.sent, sample.executed, SETTLING_MILLIS);
-        }
-        if (!checks.broken() && !setsThePace) {
             invariants.quorumSetsThePace(sample.sent, sample.prompt, SYNC_MILLIS / 2);
         }
         GreyFaults.heal(cluster, kind, node);

@@ -38,6 +38,14 @@ public final class HealthInvariants {
                         + " commands were executed");
     }
 
+    /** The group had executed up to {@code before} at {@code afterMillis}, and is now at {@code index}. */
+    public void goesOn(long before, long index, long afterMillis) {
+        checks.require(
+                index > before,
+                "healthy-quorum-serves",
+                () -> "from " + afterMillis + " ms after " + fault + ", nothing was executed");
+    }
+
     /** {@code prompt} of {@code sent} commands were answered within {@code millis}. */
     public void quorumSetsThePace(long sent, long prompt, long millis) {
         checks.require(
