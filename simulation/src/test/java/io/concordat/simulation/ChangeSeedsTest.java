@@ -6,6 +6,7 @@ import io.concordat.pbft.PbftFactory;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.internal.cpu.CpuFault;
+import io.concordat.simulation.internal.plan.GreyFault;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -88,7 +89,7 @@ class ChangeSeedsTest {
         assertThat(Simulation.of(foreign).faults("all").faultNames())
                 .contains("crash", "slow-cpu")
                 .doesNotContain("switch-protocol")
-                .hasSize(FaultKind.ALL.size() + CpuFault.values().length);
+                .hasSize(FaultKind.ALL.size() + GreyFault.values().length + CpuFault.values().length);
         assertThat(Simulation.of(new PbftFactory())
                         .nodes(4)
                         .byzantine(1, "silent")
