@@ -346,8 +346,9 @@ public final class Simulation {
 
     /** With other clients, for tests of the invariants. */
     SimulationResult run(long seed, Supplier<ClientBehaviour> behaviours) {
-        Supplier<SimulationResult> run =
-                () -> new SimulationRun(SeededMix.of(SeededCpu.of(SeededGrey.of(plan, seed), seed), seed), seed, behaviours).run();
+        Supplier<SimulationResult> run = () -> new SimulationRun(
+                        SeededMix.of(SeededCpu.of(SeededGrey.of(plan, seed), seed), seed), seed, behaviours)
+                .run();
         return plan.trace.on() ? run.get() : Logs.muted(run);
     }
 }

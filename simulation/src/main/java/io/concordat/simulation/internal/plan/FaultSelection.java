@@ -65,7 +65,8 @@ public record FaultSelection(
                 !named.isEmpty(),
                 new CpuSelection(implied ? EnumSet.allOf(CpuFault.class) : cpu, !cpu.isEmpty()),
                 new GreySelection(
-                        grey.isEmpty() && words.contains("all") ? EnumSet.allOf(GreyFault.class) : grey, !grey.isEmpty()));
+                        grey.isEmpty() && words.contains("all") ? EnumSet.allOf(GreyFault.class) : grey,
+                        !grey.isEmpty()));
     }
 
     private static String names() {
