@@ -51,15 +51,16 @@ class PipelineTest {
         ClientSession session = tight.openSession();
         String large = "x".repeat(7_000);
         for (String command : List.of(large, large, "small")) {
-            submit(session, command);
+            CompletableFuture<Outcome> unused = submit(session, command);
             tight.settle();
         }
         assertThat(tight.nodes.arrived).hasSize(1);
 
         tight.nodes.execute(tight.nodes.next());
         tight.settle();
-        submit(session, "fits");
-        submit(session, "y".repeat(7_995));
+        for (String command : List.of("fits", "y".repeat(7_995))) {
+            CompletableFuture<Outcome> unused = submit(session, command);
+        }
         tight.settle();
         assertThat(tight.nodes.arrived)
                 .extracting(FakeNodes.Arrived::commands)

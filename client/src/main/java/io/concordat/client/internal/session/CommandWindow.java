@@ -170,7 +170,7 @@ final class CommandWindow {
      * even while idle, and each refusal costs a pause of up to a second, so a backlog would never shrink.
      */
     private boolean overfillsSession() {
-        long room = limits.sessionPendingBytes() - HEADERS;
+        int room = limits.sessionPendingBytes() - HEADERS;
         if (held.get() <= room) {
             return false;
         }
