@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.Concordat;
 import io.concordat.api.Group;
+import io.concordat.api.GroupStatus;
 import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
@@ -90,7 +92,19 @@ class RemovedGroupDataTest {
             assertThatThrownBy(() -> client.group("goes")).hasMessageContaining("no group 'goes'");
             assertThat(stores).containsKeys("n1/goes", "n3/goes");
 
+            // The new group must wait for the store of its namesake, and the other groups must not.
+            CompletableFuture<Void> slowDeletion = new CompletableFuture<>();
+            stores.get("n3/again").mayDelete = slowDeletion;
             start(cluster, 3);
+            try {
+                eventually("the member has caught up", () -> {
+                    GroupStatus status = cluster.running.get(3).status("stays");
+                    return !cluster.failures.isEmpty() || (status.term() >>> 32 == 3 && status.leader() != 0);
+                });
+                assertThat(cluster.failures).isEmpty();
+            } finally {
+                slowDeletion.complete(null);
+            }
             cluster.stop(1);
             stores.get("n1/goes").failsToDelete = false;
             start(cluster, 1);

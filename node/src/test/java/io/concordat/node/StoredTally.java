@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -39,6 +40,7 @@ record StoredTally(Supplier<Store> store) implements StateMachine {
         final Map<String, Bytes> saved = new ConcurrentHashMap<>();
         volatile Bytes value = Bytes.EMPTY;
         volatile boolean failsToDelete;
+        volatile CompletableFuture<Void> mayDelete = CompletableFuture.completedFuture(null);
         private final Runnable whenRemoved;
 
         Store(Runnable whenRemoved) {
@@ -87,6 +89,7 @@ record StoredTally(Supplier<Store> store) implements StateMachine {
             if (failsToDelete) {
                 throw new IOException("it cannot delete");
             }
+            mayDelete.join();
             saved.remove(checkpoint);
         }
 
