@@ -29,6 +29,8 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The Java blocks of the README and of {@code docs/use} are whole source files. Those of one page are the files of one
@@ -143,19 +145,20 @@ class DocumentationTest {
         return PEER.matcher(text).replaceAll(peer -> peer.group(1) + PortAllocator.freeRun(2));
     }
 
-    /** It is no module of this build, because users copy it. */
-    @Test
-    void theProjectToCopyCompiles() throws IOException {
+    /** They are no modules of this build, because users copy them. */
+    @ParameterizedTest
+    @ValueSource(strings = {"examples/ledger", "examples/tenants"})
+    void aProjectToCopyCompiles(String project) throws IOException {
         List<Path> files;
-        try (Stream<Path> all = Files.walk(ROOT.resolve("examples/ledger/src"))) {
+        try (Stream<Path> all = Files.walk(ROOT.resolve(project).resolve("src"))) {
             files = all.filter(f -> f.toString().endsWith(".java")).toList();
         }
         assertThat(files).isNotEmpty();
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         compile(
-                "examples/ledger",
+                project,
                 compiler.getStandardFileManager(null, null, null).getJavaFileObjectsFromPaths(files),
-                Files.createDirectories(home.resolve("ledger-classes")));
+                Files.createDirectories(home.resolve("project-classes")));
     }
 
     /** The names of the classes. */
