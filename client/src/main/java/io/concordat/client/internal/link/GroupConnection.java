@@ -14,8 +14,11 @@ public interface GroupConnection {
 
     void send(Frame frame);
 
-    /** Sends commands of {@code session}, numbered from {@code first}. */
-    default void sendCommands(Frame frame, Bytes session, long first) {
+    /**
+     * Sends commands of {@code session}, numbered from {@code first}. Under PBFT, only the primary has them before the
+     * time {@code aloneUntil}.
+     */
+    default void sendCommands(Frame frame, Bytes session, long first, long aloneUntil) {
         send(frame);
     }
 

@@ -6,10 +6,11 @@ import io.concordat.batch.Bundle;
  * A bundle that was sent over one connection. From {@code giveUpAt} on, its answer is not awaited any longer.
  *
  * @param queued the bytes that the client had in flight then, with this bundle
+ * @param aloneUntil under PBFT, when it goes to the backups too
  * @param begun whether some of its results have arrived
  */
 public record SentBundle(
-        GroupConnection connection, Bundle bundle, long sentAt, long queued, long giveUpAt, boolean begun) {
+        GroupConnection connection, Bundle bundle, long sentAt, long queued, long aloneUntil, long giveUpAt, boolean begun) {
     /** How long the rest of an answer may take before the commands are sent again. */
     private static final long REST_NANOS = 20_000_000;
 
@@ -35,10 +36,10 @@ public record SentBundle(
      * session's stored replies have reached their bound; then sending it again acknowledges them.
      */
     public SentBundle restSoon(long now) {
-        return new SentBundle(connection, bundle, sentAt, queued, Math.min(giveUpAt, now + REST_NANOS), true);
+        return new SentBundle(connection, bundle, sentAt, queued, aloneUntil, Math.min(giveUpAt, now + REST_NANOS), true);
     }
 
     public SentBundle awaitedAtMost(long nanos) {
-        return new SentBundle(connection, bundle, sentAt, queued, Math.min(giveUpAt, sentAt + nanos), begun);
+        return new SentBundle(connection, bundle, sentAt, queued, aloneUntil, Math.min(giveUpAt, sentAt + nanos), begun);
     }
 }

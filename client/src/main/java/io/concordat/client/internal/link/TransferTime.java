@@ -18,6 +18,8 @@ public final class TransferTime {
     private final long attemptNanos;
     private long lastBytes = LEAST_MEASURED_BYTES;
     private long lastNanos;
+    /** Without a vain wait for the primary. That wait says nothing about the link, and would double each time. */
+    private long lastNanosOfGroup;
 
     public TransferTime(long attemptNanos) {
         this.attemptNanos = attemptNanos;
@@ -25,29 +27,36 @@ public final class TransferTime {
 
     /**
      * A bundle was answered or given up {@code nanos} after its first copy left, when {@code bytes} were in flight with
-     * it. So the wait grows with each copy until an answer arrives.
+     * it. So the wait for a copy grows with each copy until an answer arrives.
+     *
+     * @param aloneNanos how long a primary was to have the bundle alone
      */
-    public void waited(long bytes, long nanos) {
+    public void waited(long bytes, long nanos, long aloneNanos) {
         if (bytes >= LEAST_MEASURED_BYTES) {
             lastBytes = bytes;
             lastNanos = nanos;
+            lastNanosOfGroup = nanos > aloneNanos ? nanos - aloneNanos : nanos;
         }
     }
 
     /** Twice what so many bytes have needed lately. It is never scaled up, because a failover may have caused it. */
-    private long measuredNanos(long bytes) {
+    private long scaled(long measuredNanos, long bytes) {
         double share = Math.min(1, (double) bytes / lastBytes);
-        return Math.min(MOST_ATTEMPTS * attemptNanos, (long) (2 * share * lastNanos));
+        return (long) (share * Math.min(MOST_ATTEMPTS * attemptNanos, 2 * measuredNanos));
     }
 
-    /** How long the primary alone gets for so many bytes. Sending them to all members would only delay them. */
-    public long beforeAll(long usualNanos, long bytes) {
-        return Math.max(usualNanos * (1 + Math.min(4, bytes / BYTES_PER_SECOND)), measuredNanos(bytes));
+    /**
+     * Until when the primary alone gets so many bytes. Sending them to all members would only delay them. But the
+     * primary can make bundles take as long as it likes, so the backups keep half of the time to {@code deadline}.
+     */
+    public long aloneUntil(long now, long usualNanos, long bytes, long deadline) {
+        long measured = (Math.min(deadline, now + 2 * scaled(lastNanosOfGroup, bytes)) - now) / 2;
+        return now + Math.max(usualNanos * (1 + Math.min(4, bytes / BYTES_PER_SECOND)), measured);
     }
 
     /** The time beyond one attempt after which a bundle is sent again. */
     public long beforeCopy(long bytes) {
         long expected = Math.min(3 * attemptNanos, bytes / BYTES_PER_SECOND * 1_000_000_000L);
-        return Math.max(expected, measuredNanos(bytes) - attemptNanos);
+        return Math.max(expected, scaled(lastNanos, bytes) - attemptNanos);
     }
 }

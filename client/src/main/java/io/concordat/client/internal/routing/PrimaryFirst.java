@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
-import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -27,7 +26,6 @@ import java.util.function.Supplier;
  */
 final class PrimaryFirst {
     final int equal;
-    private final LongUnaryOperator timeout;
     private final Clock clock;
     final Supplier<Collection<GroupConnection>> members;
     private final WakeUp wakeUp;
@@ -41,42 +39,32 @@ final class PrimaryFirst {
 
     /**
      * @param equal how many members must send the same answer, or name the same primary
-     * @param timeout how long to wait for the primary alone in nanoseconds, by the bytes that only it has
      * @param members all connections, open or not
      */
     PrimaryFirst(
             int equal,
-            LongUnaryOperator timeout,
             Loop loop,
             Clock clock,
             Supplier<Collection<GroupConnection>> members) {
         this.equal = equal;
-        this.timeout = timeout;
         this.clock = clock;
         this.members = members;
         this.wakeUp = new WakeUp(loop, clock, this::checkDeadlines);
     }
 
-    void send(Frame frame, Bytes session, long first) {
+    /** A copy does not prolong the wait. Otherwise the backups might never learn that the primary ignores a bundle. */
+    void send(Frame frame, Bytes session, long first, long aloneUntil) {
         Optional<GroupConnection> primary = primary();
         if (primary.isEmpty()) {
             toAllBut(0, frame);
             return;
         }
         primary.get().send(frame);
-        long until = clock.monotonicNanos() + timeout.applyAsLong(withheldBytes(frame));
-        withheld.put(
-                new Sending(session, first), new Withheld(frame, primary.get().node(), until));
+        Sending sending = new Sending(session, first);
+        Withheld earlier = withheld.get(sending);
+        long until = earlier == null ? aloneUntil : Math.min(earlier.until(), aloneUntil);
+        withheld.put(sending, new Withheld(frame, primary.get().node(), until));
         wakeUp.by(until);
-    }
-
-    /** Of this bundle and those before it. */
-    private long withheldBytes(Frame frame) {
-        long bytes = frame.length();
-        for (Withheld kept : withheld.values()) {
-            bytes += kept.frame().length();
-        }
-        return bytes;
     }
 
     /** One member's answer names its primary. A refusal by the primary makes the bundle go to all members. */

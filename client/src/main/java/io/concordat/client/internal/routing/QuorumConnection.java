@@ -80,8 +80,8 @@ final class QuorumConnection implements GroupConnection {
     }
 
     @Override
-    public void sendCommands(Frame frame, Bytes session, long first) {
-        primaryFirst.send(frame, session, first);
+    public void sendCommands(Frame frame, Bytes session, long first, long aloneUntil) {
+        primaryFirst.send(frame, session, first, aloneUntil);
     }
 
     void lost(int member) {

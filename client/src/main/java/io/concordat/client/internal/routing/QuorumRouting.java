@@ -43,7 +43,6 @@ final class QuorumRouting implements Routing {
         Supplier<Collection<GroupConnection>> voters = () -> connections.of(setup.nodes());
         this.quorum = new QuorumConnection(new PrimaryFirst(
                 equal,
-                bytes -> context.transfers.beforeAll(setup.timeouts().alone(), bytes),
                 context.loop,
                 context.clock,
                 voters));

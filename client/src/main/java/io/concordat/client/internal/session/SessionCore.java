@@ -387,10 +387,12 @@ public final class SessionCore {
             bytesInFlight += bytes;
             long queued = flow.sent(bytes);
             long giveUpAt = context.now() + attemptOfBundles() + context.transfers.beforeCopy(queued);
-            inFlight.add(new SentBundle(leader, bundle, context.now(), queued, giveUpAt, false));
+            long aloneUntil = context.transfers.aloneUntil(
+                    context.now(), context.setup.timeouts().alone(), queued, next.deadline());
+            inFlight.add(new SentBundle(leader, bundle, context.now(), queued, aloneUntil, giveUpAt, false));
             lastNode = leader.node();
             pipeline.sent(context.now());
-            leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt)), id(), next.first());
+            leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt)), id(), next.first(), aloneUntil);
         }
     }
 
@@ -505,7 +507,7 @@ public final class SessionCore {
         for (List<SentBundle> bundles : List.of(overdue, inFlight)) {
             for (SentBundle sent : bundles) {
                 if (sent.connection() == from && sent.first() == first) {
-                    context.transfers.waited(sent.queued(), context.now() - sent.sentAt());
+                    context.transfers.waited(sent.queued(), context.now() - sent.sentAt(), sent.aloneUntil() - sent.sentAt());
                     return;
                 }
             }

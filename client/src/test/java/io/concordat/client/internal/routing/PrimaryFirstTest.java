@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Of four members one may be Byzantine. The primary is the member that two others name. */
 class PrimaryFirstTest {
     private static final Bytes SESSION = Bytes.wrap(new byte[16]);
+    private static final long SECOND = 1_000_000_000L;
     private static final Duration ALONE = Duration.ofMillis(200);
 
     private final VirtualRuntime runtime = new VirtualRuntime(1);
@@ -27,7 +28,6 @@ class PrimaryFirstTest {
     private final TransferTime transfers = new TransferTime(2_000_000_000L);
     private final PrimaryFirst primaryFirst = new PrimaryFirst(
             2,
-            bytes -> transfers.beforeAll(ALONE.toNanos(), bytes),
             runtime.newLoop("client"),
             runtime.clock(),
             () -> List.copyOf(members));
@@ -115,10 +115,43 @@ class PrimaryFirstTest {
     void thePrimaryHasALargeCommandAloneForLongerButAtMostASecond() {
         names(1, 2);
         names(3, 2);
-        primaryFirst.send(Frame.of(Frame.Kind.BUNDLE, 0, Bytes.utf8("a"), Bytes.wrap(new byte[1 << 20])), SESSION, 1);
+        send("a", 1, 1 << 20, Long.MAX_VALUE);
         runtime.run(Duration.ofMillis(999));
         assertThat(received).containsExactly("2 receives a");
         runtime.run(Duration.ofMillis(1));
+        assertThat(received).hasSize(4);
+    }
+
+    @Test
+    void aCopyDoesNotProlongTheWaitForThePrimary() {
+        names(1, 2);
+        names(3, 2);
+        send("a", 1);
+        runtime.run(ALONE.minusMillis(1));
+        send("a", 1);
+        runtime.run(Duration.ofMillis(1));
+        assertThat(received).contains("1 receives a", "3 receives a", "4 receives a");
+    }
+
+    @Test
+    void aPrimaryThatHasAnsweredEverLaterLeavesTheBackupsHalfOfTheTimeout() {
+        names(1, 2);
+        names(3, 2);
+        transfers.waited(20_000, 9 * SECOND, 10 * SECOND);
+        send("a", 1, 20_000, runtime.clock().monotonicNanos() + 10 * SECOND);
+        runtime.run(Duration.ofMillis(4_999));
+        assertThat(received).containsExactly("2 receives a");
+        runtime.run(Duration.ofMillis(1));
+        assertThat(received).hasSize(4);
+    }
+
+    @Test
+    void aLongOutageHardlyDelaysLaterSmallCommands() {
+        names(1, 2);
+        names(3, 2);
+        transfers.waited(20_000, 600 * SECOND, ALONE.toNanos());
+        send("a", 1, 200, Long.MAX_VALUE);
+        runtime.run(ALONE.multipliedBy(2));
         assertThat(received).hasSize(4);
     }
 
@@ -142,7 +175,12 @@ class PrimaryFirstTest {
     }
 
     private void send(String text, long first) {
-        primaryFirst.send(Frame.of(Frame.Kind.BUNDLE, 0, Bytes.utf8(text), Bytes.EMPTY), SESSION, first);
+        send(text, first, 0, Long.MAX_VALUE);
+    }
+
+    private void send(String text, long first, int bytes, long deadline) {
+        long until = transfers.aloneUntil(runtime.clock().monotonicNanos(), ALONE.toNanos(), bytes, deadline);
+        primaryFirst.send(Frame.of(Frame.Kind.BUNDLE, 0, Bytes.utf8(text), Bytes.EMPTY), SESSION, first, until);
     }
 
     private void names(int member, int leader) {

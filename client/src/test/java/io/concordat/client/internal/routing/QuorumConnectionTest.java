@@ -16,7 +16,7 @@ class QuorumConnectionTest {
 
     private final VirtualRuntime runtime = new VirtualRuntime(1);
     private final QuorumConnection quorum =
-            new QuorumConnection(new PrimaryFirst(2, bytes -> 1, runtime.newLoop("client"), runtime.clock(), List::of));
+            new QuorumConnection(new PrimaryFirst(2, runtime.newLoop("client"), runtime.clock(), List::of));
 
     @Test
     void P57_oneMembersAnswerIsNotEnough() {
