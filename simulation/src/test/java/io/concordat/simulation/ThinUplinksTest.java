@@ -11,12 +11,14 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
+import io.concordat.simulation.internal.network.SimulatedLink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +101,71 @@ class ThinUplinksTest {
         assertThat(written).isGreaterThan(20 * bytesPerSecond * 3 / 4);
     }
 
+    @ParameterizedTest
+    @CsvSource({"raft", "pbft"})
+    void aThinLinkToOneVoterDoesNotHoldBackABurstThatTheOthersCanCarry(String protocol) {
+        start(protocol, Map.of());
+        int thin = leader() % cluster.members.size() + 1;
+        for (CrowdedCluster.Member from : cluster.members) {
+            cluster.members.forEach(to -> link(from.number, to.number).distance(20_000_000, 0));
+            link(from.number, thin).faults().bytesPerSecond = 100_000;
+        }
+        List<ClientSession> sessions = Stream.generate(this::open).limit(8).toList();
+
+        for (int burst = 0; burst < 2; burst++) {
+            List<CompletableFuture<Outcome>> outcomes = sessions.stream()
+                    .map(session -> session.submit(Bytes.wrap(new byte[100_000]), TIMEOUT))
+                    .toList();
+            cluster.pass(150);
+            assertThat(outcomes).allMatch(outcome -> outcome.getNow(null) instanceof Outcome.Reply);
+            cluster.pass(3_000);
+        }
+    }
+
+    @Test
+    void aRaftLeaderIsBusyIfItsOnlyRunningFollowerIsBehindAThinLink() {
+        start("raft", Map.of());
+        cluster.member(leader() % 3 + 1).crash();
+
+        write(2 * MEGABIT, 20, 1, 200_000);
+        cluster.pass(25_000);
+
+        assertThat(failures).containsKey("BUSY");
+    }
+
+    @Test
+    void aPrimaryThatIgnoresAClientDoesNotPassForAThinLink() {
+        start("pbft", Map.of());
+        ClientSession session = open();
+        link(cluster.clientMachine(), leader()).faults().cut = true;
+
+        for (int command = 0; command < 6; command++) {
+            CompletableFuture<Outcome> outcome = session.submit(Bytes.wrap(new byte[20_000]), TIMEOUT);
+            assertThat(cluster.millisUntil("it is answered", outcome::isDone)).isLessThan(2_500);
+            assertThat(outcome.join()).isInstanceOf(Outcome.Reply.class);
+        }
+    }
+
+    @Test
+    void aSilentPrimaryIsReplacedAlthoughAnEarlierBundleHasWaitedThroughAnOutage() {
+        start("pbft", Map.of());
+        ClientSession session = open();
+        List<CrowdedCluster.Member> away = cluster.members.subList(2, 4);
+        away.forEach(CrowdedCluster.Member::crash);
+        CompletableFuture<Outcome> large = session.submit(Bytes.wrap(new byte[17_000]), CrowdedCluster.LONG);
+        cluster.pass(15_000);
+        away.forEach(CrowdedCluster.Member::start);
+        cluster.await(large);
+        cluster.millisUntilReady();
+        cluster.await(session.submit(Bytes.EMPTY, TIMEOUT));
+
+        link(cluster.clientMachine(), leader()).faults().cut = true;
+        cluster.silence(leader());
+
+        assertThat(cluster.await(session.submit(Bytes.wrap(new byte[2_000]), Duration.ofSeconds(20))))
+                .isInstanceOf(Outcome.Reply.class);
+    }
+
     /** The proposal would need a minute, while the primary's beats get through. */
     @Test
     void aPrimaryThatTricklesItsProposalIsReplacedAfterSixteenTimeouts() {
@@ -149,6 +216,14 @@ class ThinUplinksTest {
 
     private long term() {
         return cluster.member(2).term(0);
+    }
+
+    private int leader() {
+        return cluster.member(2).host.metrics(0).getLeader();
+    }
+
+    private SimulatedLink link(int from, int to) {
+        return cluster.world.network.link(from, to);
     }
 
     private ClientSession open() {

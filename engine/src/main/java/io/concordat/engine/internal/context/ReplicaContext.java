@@ -5,6 +5,7 @@ import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership.Member;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
@@ -15,6 +16,7 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.Transport.Lane;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
@@ -67,6 +69,19 @@ public record ReplicaContext(
             }
         }
         return found;
+    }
+
+    /** Whether too few other voters are connected for a quorum without the {@link #votersInTransit}. */
+    public boolean quorumNeeds(Set<Integer> inTransit) {
+        if (inTransit.isEmpty()) {
+            return false;
+        }
+        List<Member> voters = setup.genesis().members();
+        long fast = voters.stream()
+                .map(Member::node)
+                .filter(node -> node == self() || (!inTransit.contains(node) && incarnations().connection(node) != null))
+                .count();
+        return fast < FaultModel.of(everyMember()).quorum(voters.size());
     }
 
     /** Whether {@code peer} executes this epoch under the same rules. Those of later epochs are agreed. */

@@ -298,9 +298,9 @@ public final class Batcher {
         }
     }
 
-    /** Refuses bundles whose clients no longer wait. */
-    public void tick(long now, boolean inTransit) {
-        window.tick(now, inTransit);
+    /** Refuses bundles whose clients no longer wait. {@code thinQuorum}: every quorum has a frame in transit. */
+    public void tick(long now, boolean thinQuorum) {
+        window.tick(now, thinQuorum);
         pending.tick(now, queue.expire(now));
     }
 

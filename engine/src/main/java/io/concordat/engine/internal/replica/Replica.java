@@ -482,7 +482,7 @@ public final class Replica extends ReplicaLoop {
                     context.writer().flush();
                 }
                 gate.releaseIfRoom();
-                batcher.tick(now, !inTransit.isEmpty());
+                batcher.tick(now, context.quorumNeeds(inTransit));
                 readiness.ticked(due, now);
                 refreshStatus();
                 ticker.ticked(now);
