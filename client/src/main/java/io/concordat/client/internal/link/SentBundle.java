@@ -10,7 +10,13 @@ import io.concordat.batch.Bundle;
  * @param begun whether some of its results have arrived
  */
 public record SentBundle(
-        GroupConnection connection, Bundle bundle, long sentAt, long queued, long aloneUntil, long giveUpAt, boolean begun) {
+        GroupConnection connection,
+        Bundle bundle,
+        long sentAt,
+        long queued,
+        long aloneUntil,
+        long giveUpAt,
+        boolean begun) {
     /** How long the rest of an answer may take before the commands are sent again. */
     private static final long REST_NANOS = 20_000_000;
 
@@ -36,10 +42,12 @@ public record SentBundle(
      * session's stored replies have reached their bound; then sending it again acknowledges them.
      */
     public SentBundle restSoon(long now) {
-        return new SentBundle(connection, bundle, sentAt, queued, aloneUntil, Math.min(giveUpAt, now + REST_NANOS), true);
+        return new SentBundle(
+                connection, bundle, sentAt, queued, aloneUntil, Math.min(giveUpAt, now + REST_NANOS), true);
     }
 
     public SentBundle awaitedAtMost(long nanos) {
-        return new SentBundle(connection, bundle, sentAt, queued, aloneUntil, Math.min(giveUpAt, sentAt + nanos), begun);
+        return new SentBundle(
+                connection, bundle, sentAt, queued, aloneUntil, Math.min(giveUpAt, sentAt + nanos), begun);
     }
 }

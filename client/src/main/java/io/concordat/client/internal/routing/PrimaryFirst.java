@@ -41,11 +41,7 @@ final class PrimaryFirst {
      * @param equal how many members must send the same answer, or name the same primary
      * @param members all connections, open or not
      */
-    PrimaryFirst(
-            int equal,
-            Loop loop,
-            Clock clock,
-            Supplier<Collection<GroupConnection>> members) {
+    PrimaryFirst(int equal, Loop loop, Clock clock, Supplier<Collection<GroupConnection>> members) {
         this.equal = equal;
         this.clock = clock;
         this.members = members;

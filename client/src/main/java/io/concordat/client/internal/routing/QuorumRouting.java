@@ -41,11 +41,7 @@ final class QuorumRouting implements Routing {
         int equal = setup.replies().matchingReplies(setup.nodes().size());
         // Learners have connections too, for their status.
         Supplier<Collection<GroupConnection>> voters = () -> connections.of(setup.nodes());
-        this.quorum = new QuorumConnection(new PrimaryFirst(
-                equal,
-                context.loop,
-                context.clock,
-                voters));
+        this.quorum = new QuorumConnection(new PrimaryFirst(equal, context.loop, context.clock, voters));
         this.backoff = new Backoff(setup.timeouts().firstBackoff(), context.random);
     }
 

@@ -507,7 +507,8 @@ public final class SessionCore {
         for (List<SentBundle> bundles : List.of(overdue, inFlight)) {
             for (SentBundle sent : bundles) {
                 if (sent.connection() == from && sent.first() == first) {
-                    context.transfers.waited(sent.queued(), context.now() - sent.sentAt(), sent.aloneUntil() - sent.sentAt());
+                    context.transfers.waited(
+                            sent.queued(), context.now() - sent.sentAt(), sent.aloneUntil() - sent.sentAt());
                     return;
                 }
             }

@@ -26,11 +26,8 @@ class PrimaryFirstTest {
     private final List<Member> members =
             IntStream.of(1, 2, 3, 4).mapToObj(Member::new).toList();
     private final TransferTime transfers = new TransferTime(2_000_000_000L);
-    private final PrimaryFirst primaryFirst = new PrimaryFirst(
-            2,
-            runtime.newLoop("client"),
-            runtime.clock(),
-            () -> List.copyOf(members));
+    private final PrimaryFirst primaryFirst =
+            new PrimaryFirst(2, runtime.newLoop("client"), runtime.clock(), () -> List.copyOf(members));
 
     /** Records what it receives. */
     private final class Member implements GroupConnection {

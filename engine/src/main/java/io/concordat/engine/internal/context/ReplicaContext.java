@@ -79,7 +79,8 @@ public record ReplicaContext(
         List<Member> voters = setup.genesis().members();
         long fast = voters.stream()
                 .map(Member::node)
-                .filter(node -> node == self() || (!inTransit.contains(node) && incarnations().connection(node) != null))
+                .filter(node -> node == self()
+                        || (!inTransit.contains(node) && incarnations().connection(node) != null))
                 .count();
         return fast < FaultModel.of(everyMember()).quorum(voters.size());
     }
