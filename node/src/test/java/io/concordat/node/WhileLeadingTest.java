@@ -1,16 +1,22 @@
 package io.concordat.node;
 
+import static io.concordat.node.Eventually.eventually;
+import static java.lang.Thread.State.TIMED_WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
 import io.concordat.bytes.Bytes;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,6 +75,89 @@ class WhileLeadingTest {
             assertThat(second.fence()).isGreaterThan(first.fence());
             assertThat(second.count()).isEqualTo("2");
         }
+    }
+
+    @Test
+    void theTaskOfARemovedGroupReturnsBeforeThatOfItsNamesakeStarts() throws Exception {
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        Semaphore mayReturn = new Semaphore(0);
+        try (TestCluster cluster = tenants()) {
+            Node node = cluster.node(1);
+            node.whileLeadingEach("tenant", tenant -> fence -> {
+                events.add("starts");
+                mayReturn.acquireUninterruptibly();
+                events.add("returns");
+            });
+            assertThat(events.take()).isEqualTo("starts");
+            cluster.removeGroups(List.of("acme"));
+            cluster.createGroups("tenant", List.of("acme"));
+            // Tenures begin in the order of their claims, so an earlier claim would have begun by now.
+            for (int i = 0; i < 2; i++) {
+                CountDownLatch later = new CountDownLatch(1);
+                node.whileLeading("acme", fence -> later.countDown());
+                later.await();
+            }
+
+            mayReturn.release(2);
+
+            assertThat(List.of(events.take(), events.take(), events.take()))
+                    .containsExactly("returns", "starts", "returns");
+        }
+    }
+
+    @Test
+    void aCloseWaitsForTheTaskOfARemovedGroup() throws Exception {
+        CountDownLatch started = new CountDownLatch(1);
+        Semaphore mayReturn = new Semaphore(0);
+        try (TestCluster cluster = tenants()) {
+            AutoCloseable handle = cluster.node(1).whileLeading("acme", fence -> {
+                started.countDown();
+                mayReturn.acquireUninterruptibly();
+            });
+            started.await();
+            cluster.removeGroups(List.of("acme"));
+            // By the next change, the member has certainly followed the removal.
+            cluster.createGroups("tenant", List.of("globex"));
+            FutureTask<AutoCloseable> closing = new FutureTask<>(() -> {
+                handle.close();
+                return handle;
+            });
+            Thread closer = new Thread(closing);
+
+            closer.start();
+
+            eventually("the close waits or ends", () -> closing.isDone() || closer.getState() == TIMED_WAITING);
+            boolean ended = closing.isDone();
+            mayReturn.release();
+            closing.get();
+            assertThat(ended).as("ended while the task ran").isFalse();
+        }
+    }
+
+    @Test
+    void aMemberForgetsTheTaskOfARemovedGroup() throws Exception {
+        try (TestCluster cluster = tenants()) {
+            BlockingQueue<Thread> threads = new LinkedBlockingQueue<>();
+            LeaderTask task = fence -> threads.add(Thread.currentThread());
+            WeakReference<LeaderTask> kept = new WeakReference<>(task);
+            cluster.node(1).whileLeading("acme", task);
+            task = null;
+            threads.take().join();
+
+            cluster.removeGroups(List.of("acme"));
+
+            eventually("the task is collected", () -> {
+                System.gc();
+                return kept.get() == null;
+            });
+        }
+    }
+
+    private static TestCluster tenants() {
+        TestCluster cluster =
+                TestCluster.raft(1).hostType("tenant", name -> new Tally()).start();
+        cluster.createGroups("tenant", List.of("acme"));
+        return cluster;
     }
 
     private void aTenantHasATaskUntilItIsRemoved(TestCluster cluster) throws Exception {

@@ -28,7 +28,6 @@ import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -200,8 +199,7 @@ public abstract class HostedNode implements Node, MemberIdentity {
     @Override
     public AutoCloseable whileLeading(String group, LeaderTask task) {
         Objects.requireNonNull(task, "task");
-        int number = number(group);
-        return jobs.add((present, each) -> each.id() == number, name -> task);
+        return jobs.ofGroup(number(group), task);
     }
 
     @Override
@@ -210,7 +208,7 @@ public abstract class HostedNode implements Node, MemberIdentity {
         if (!types.contains(Objects.requireNonNull(type, "type"))) {
             throw new IllegalArgumentException("this node hosts no type '" + type + "'; it hosts " + types);
         }
-        return jobs.add((present, each) -> present.typeOf(each).equals(Optional.of(type)), tasks);
+        return jobs.ofType(type, tasks);
     }
 
     @Override

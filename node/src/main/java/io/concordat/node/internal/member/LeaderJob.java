@@ -33,6 +33,7 @@ final class LeaderJob {
     private @Nullable Run current;
     private boolean stopped;
     private int failures;
+    private volatile Runnable afterLastRun = () -> {};
 
     /** See {@link io.concordat.engine.ReplicaHost#claimLeadership}. */
     interface Claims {
@@ -107,6 +108,7 @@ final class LeaderJob {
         } else if (thrown != null) {
             LOG.debug("group {}: the leader's task has ended with an exception after its interrupt", group, thrown);
         }
+        afterLastRun.run();
     }
 
     /** Returns the pause after which a task that has failed runs again; else null. */
@@ -161,6 +163,21 @@ final class LeaderJob {
             NodeShutdown.closeEach(run.claim);
             ended(run);
         }
+    }
+
+    /**
+     * As {@link #stop}, and returns whether the task has returned. If not, its thread runs {@code then} when it has,
+     * without the lock of this job.
+     */
+    synchronized boolean retire(Runnable then) {
+        if (!stopped) {
+            stop();
+        }
+        if (current == null || current.thread == null) {
+            return true;
+        }
+        afterLastRun = then;
+        return false;
     }
 
     /** Waits until the task has returned, at most until {@code deadline} of {@link System#nanoTime}. */

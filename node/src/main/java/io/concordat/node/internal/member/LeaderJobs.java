@@ -9,12 +9,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -31,17 +33,29 @@ public final class LeaderJobs implements AutoCloseable {
     private final List<Order> orders = new ArrayList<>();
     private boolean closed;
 
+    private record GroupJob(int group, LeaderJob job) {}
+
     /** One call of the program. */
     private static final class Order {
         final BiPredicate<Configuration, GroupDefinition> concerns;
+        /** Whether it will never concern a group again. */
+        final Predicate<Configuration> obsolete;
+
         final Function<String, LeaderTask> tasks;
         final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
-        /** By the numbers of their groups, because a name may be used again. */
-        final Map<Integer, LeaderJob> jobs = new TreeMap<>();
+        /**
+         * By the names of their groups. The job of a removed group stays until its task has returned, so that a close
+         * waits for it, and so does the task of a new group with that name.
+         */
+        final Map<String, GroupJob> jobs = new TreeMap<>();
 
-        Order(BiPredicate<Configuration, GroupDefinition> concerns, Function<String, LeaderTask> tasks) {
+        Order(
+                BiPredicate<Configuration, GroupDefinition> concerns,
+                Predicate<Configuration> obsolete,
+                Function<String, LeaderTask> tasks) {
             this.concerns = concerns;
+            this.obsolete = obsolete;
             this.tasks = tasks;
         }
     }
@@ -51,13 +65,21 @@ public final class LeaderJobs implements AutoCloseable {
         this.configuration = configuration;
     }
 
+    AutoCloseable ofGroup(int number, LeaderTask task) {
+        return add(
+                new Order((present, each) -> each.id() == number, present -> present.hasRemoved(number), name -> task));
+    }
+
     /** {@code tasks} is the program's code, so it is called on the thread of each run. */
-    synchronized AutoCloseable add(
-            BiPredicate<Configuration, GroupDefinition> concerns, Function<String, LeaderTask> tasks) {
+    AutoCloseable ofType(String type, Function<String, LeaderTask> tasks) {
+        return add(
+                new Order((present, each) -> present.typeOf(each).equals(Optional.of(type)), present -> false, tasks));
+    }
+
+    private synchronized AutoCloseable add(Order order) {
         if (closed) {
             throw new IllegalStateException("the node is closed");
         }
-        Order order = new Order(concerns, tasks);
         orders.add(order);
         followGroups();
         return () -> end(List.of(order));
@@ -72,14 +94,13 @@ public final class LeaderJobs implements AutoCloseable {
         Set<Integer> numbers =
                 present.groups().stream().map(GroupDefinition::id).collect(Collectors.toSet());
         for (Order order : orders) {
-            List.copyOf(order.jobs.keySet()).stream()
-                    .filter(number -> !numbers.contains(number))
-                    .map(order.jobs::remove)
-                    .forEach(LeaderJob::stop);
+            order.jobs.values().removeIf(each -> !numbers.contains(each.group) && each.job.retire(this::followGroups));
             present.groups().stream()
                     .filter(group -> order.concerns.test(present, group))
-                    .forEach(group -> order.jobs.computeIfAbsent(group.id(), number -> start(order, group)));
+                    .forEach(group -> order.jobs.computeIfAbsent(
+                            group.name(), name -> new GroupJob(group.id(), start(order, group))));
         }
+        orders.removeIf(order -> order.jobs.isEmpty() && order.obsolete.test(present));
     }
 
     private LeaderJob start(Order order, GroupDefinition group) {
@@ -102,7 +123,7 @@ public final class LeaderJobs implements AutoCloseable {
         List<LeaderJob> jobs = new ArrayList<>();
         synchronized (this) {
             orders.removeAll(ending);
-            ending.forEach(order -> jobs.addAll(order.jobs.values()));
+            ending.forEach(order -> order.jobs.values().forEach(each -> jobs.add(each.job)));
         }
         jobs.forEach(LeaderJob::stop);
         long deadline = System.nanoTime() + CLOSING.toNanos();
