@@ -107,6 +107,23 @@ class ReadReplicaTest {
     }
 
     @Test
+    void aReplicaAccusesNoVoterThatAnswersARequestOfTheLastEpoch() {
+        start(ScriptedChanges.plan("pbft"));
+        long delay = 4_000;
+        script.cluster.network.link(replica.number, 1).faults().delayNanos = delay * MILLI;
+        script.pass(1_500); // it asks each voter in turn
+        script.renew();
+        script.pass(1_200);
+        for (int voter = 2; voter <= 4; voter++) {
+            script.cluster.network.link(voter, replica.number).faults().delayNanos = delay * MILLI;
+        }
+        write();
+        script.pass(delay);
+        StatusReply status = script.await(client.client().status(replica.number, 0, Duration.ofSeconds(1)));
+        assertThat(status.getByzantineReports()).isZero();
+    }
+
+    @Test
     void aFrozenReplicaDoesNotDelayAChange() {
         start(ScriptedChanges.plan("raft"));
         replica.incarnation().freezeUntil(script.cluster.time.now() + 10_000 * MILLI);

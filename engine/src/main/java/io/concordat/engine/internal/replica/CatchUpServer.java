@@ -151,9 +151,14 @@ public final class CatchUpServer {
 
     private EpochMessage entries(long after, Served served) {
         ReplicaContext context = served.context();
-        boolean certified = context.setup().protocol().proofs().certifies()
-                && after > context.boundary().index();
+        boolean certifies = context.setup().protocol().proofs().certifies();
+        long firstOfEpoch = context.boundary().index() + 1;
+        boolean certified = certifies && after >= firstOfEpoch;
         long last = Math.min(served.executed(), parts.log.durable());
+        if (certifies && !certified) {
+            // The asker may have entered this epoch since. It would take a later entry without its proof for a forgery.
+            last = Math.min(last, firstOfEpoch);
+        }
         List<EpochMessage.ProvedEntry> found = new ArrayList<>();
         try {
             if (after < last) {
