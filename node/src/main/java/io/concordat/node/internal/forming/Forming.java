@@ -147,13 +147,17 @@ public final class Forming implements AutoCloseable {
     }
 
     private String withAdvice(String reasons) {
+        if (!reasons.contains(SecretHolder.REVOKED)) {
+            return reasons;
+        }
         Peer self = plan.self();
-        return reasons.contains(SecretHolder.REVOKED)
-                ? reasons + ". An administrator admits this node with `concordat member replace " + self.name()
-                        + "`, or as a further member with `concordat member add --promote --name " + self.name()
-                        + " --host " + self.address() + "`. Then run `concordat join TOKEN " + directory.home()
-                        + "` here"
-                : reasons;
+        String options = "--name " + self.name() + " --host " + self.address();
+        String admission = plan.staysLearner()
+                ? "`concordat member add " + options + "`"
+                : "`concordat member replace " + self.name()
+                        + "`, or as a further member with `concordat member add --promote " + options + "`";
+        return reasons + ". An administrator admits this node with " + admission + ". Then run `concordat join TOKEN "
+                + directory.home() + "` here";
     }
 
     private FormingRules.Decision round() {

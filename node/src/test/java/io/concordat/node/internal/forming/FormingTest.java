@@ -193,6 +193,10 @@ class FormingTest {
                 .allMatch(node -> node.configuration().roster().byzantine()));
         assertThatThrownBy(() -> ConcordatClient.connectToPeers(peers, secret, TIMEOUT))
                 .hasMessageContaining("has revoked this secret");
+        start("e", member("e").self(peer("e")).set("form.learner", "true"));
+        waitsFor("e", "`concordat member add --name e --host 127.0.0.1:" + (port + 40) + "`");
+        assertThat(members.get("e").conditions().toString()).doesNotContain("--promote", "member replace");
+        members.remove("e").close();
 
         try (ConcordatAdmin admin = ConcordatAdmin.connect(operator, home.resolve("b/cluster.toml"), TIMEOUT)) {
             replaceWithoutTheSecret(admin, "c");
