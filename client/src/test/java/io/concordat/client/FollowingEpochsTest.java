@@ -259,6 +259,17 @@ class FollowingEpochsTest {
     }
 
     @Test
+    void aTransferUnderPbftSaysWhyTheMembersRefuseTheConnection() {
+        nodes = new ChangingNodes("pbft", 4);
+        nodes.network.rejection = "WRONG_IDENTITY";
+
+        CompletableFuture<?> transfer = Administration.through(nodes.client()).transferLeadership(0, LONG);
+        nodes.run(Duration.ofMillis(200));
+
+        assertThat(transfer).failsWithin(Duration.ZERO).withThrowableThat().havingCause().withMessage("WRONG_IDENTITY: rejected");
+    }
+
+    @Test
     void aWaitingCommandThatNoLongerFitsIsRefusedAndTheSessionContinues() {
         ClientSession session = start("raft");
         nodes.withholdsReplies = true;

@@ -104,7 +104,7 @@ class PrimaryChangeTest {
         start(new PbftFactory(), Map.of());
         world.cluster.network.denyAdministration(operatorMachine());
         assertThatThrownBy(() -> world.await(operator().transferLeadership(0, SHORT)))
-                .hasMessageContaining("WRONG_IDENTITY");
+                .hasMessageContaining("WRONG_IDENTITY: this key is not an administrator's");
         world.pass(700);
         assertThat(view()).isZero();
     }

@@ -138,7 +138,8 @@ public final class PrimaryChange {
         complaining.remove(node);
         ready.remove(node);
         if (failure instanceof ClientException e && e.code() == ErrorCode.WRONG_IDENTITY) {
-            refused(node, new Answer.Failure(e.code().name(), String.valueOf(e.getMessage()), 0, true));
+            String why = String.valueOf(e.getMessage()).replace(e.code() + ": ", "");
+            refused(node, new Answer.Failure(e.code().name(), why, 0, true));
         }
     }
 
@@ -149,7 +150,7 @@ public final class PrimaryChange {
         List<ErrorCode> codes =
                 refusals.values().stream().map(Answer.Failure::error).toList();
         if (Collections.frequency(codes, ErrorCode.WRONG_IDENTITY) >= needed) {
-            fail(ErrorCode.WRONG_IDENTITY, "this key is not an administrator's");
+            fail(ErrorCode.WRONG_IDENTITY, failure.message());
         } else if (voters().size() - refusals.size() < needed) {
             fail(
                     ErrorCode.TRANSFER_FAILED,
