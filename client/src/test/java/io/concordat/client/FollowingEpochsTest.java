@@ -266,7 +266,11 @@ class FollowingEpochsTest {
         CompletableFuture<?> transfer = Administration.through(nodes.client()).transferLeadership(0, LONG);
         nodes.run(Duration.ofMillis(200));
 
-        assertThat(transfer).failsWithin(Duration.ZERO).withThrowableThat().havingCause().withMessage("WRONG_IDENTITY: rejected");
+        assertThat(transfer)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .havingCause()
+                .withMessage("WRONG_IDENTITY: rejected");
     }
 
     @Test
