@@ -99,6 +99,11 @@ class CertifiedMembersTest {
         }
         // It has no settings, and takes those of the node.toml beside it.
         assertServes(ConcordatClient.connect(home.resolve("c/client.toml"), home.resolve("c/cluster.toml"), TIMEOUT));
+
+        members.remove(2).close();
+        Files.delete(home.resolve("own.pem"));
+        assertThatThrownBy(ClusterRecovery.of(home.resolve("c")).host("ledger", Tally::new)::run)
+                .hasMessageContaining("other members are running");
     }
 
     @Test

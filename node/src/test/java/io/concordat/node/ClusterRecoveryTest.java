@@ -94,6 +94,12 @@ class ClusterRecoveryTest {
             Bytes id = cluster.file().id();
             assertThatThrownBy(recovery(cluster.home(3))::run).hasMessageContaining("have a quorum");
 
+            // A member may have stopped because of its certificate.
+            Path settings = cluster.home(3).resolve(NodeFile.NAME);
+            Files.writeString(
+                    settings, "tls.ca = 'lost.pem'\ntls.certificate = 'lost.pem'\n" + Files.readString(settings));
+            assertThatThrownBy(recovery(cluster.home(3))::run).hasMessageContaining("have a quorum");
+
             Bytes key = ClientFile.read(cluster.home(3).resolve(ClientFile.NAME))
                     .key()
                     .publicKey();

@@ -4,9 +4,11 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.MemberStatus;
 import io.concordat.error.ErrorCode;
+import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
+import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.remote.ClusterConnection;
 import java.time.Duration;
@@ -24,7 +26,8 @@ public final class OtherMembers {
     public static @Nullable String signOfService(NodeDirectory directory) {
         ClientIdentity identity;
         try {
-            identity = directory.client();
+            identity = new ClientIdentity(
+                    ClientFile.read(directory.home().resolve(ClientFile.NAME)), usableCertificates(directory));
         } catch (ConfigRefused missingOrDamaged) {
             return null;
         }
@@ -38,7 +41,8 @@ public final class OtherMembers {
             List<MemberStatus> members = MemberStatus.ofAll(deciding, TIMEOUT).join();
             // The removal of a member revokes the key with which it could ask.
             if (members.stream().anyMatch(member -> member.error().startsWith(ErrorCode.WRONG_IDENTITY.name()))) {
-                return "other members are running and refuse the key of this one, as after its removal";
+                return "other members are running and refuse the key or the certificate of this one, as after its"
+                        + " removal or an expiry";
             }
             List<Integer> leaders = members.stream()
                     .filter(member -> member.ready() && member.leader() != 0)
@@ -48,6 +52,18 @@ public final class OtherMembers {
                     .anyMatch(leader -> Collections.frequency(leaders, leader)
                             >= known.roster().quorum());
             return quorum ? "the other members are running and have a quorum" : null;
+        }
+    }
+
+    /**
+     * An expired certificate keeps a member from starting while its cluster works. So it asks without one: the others
+     * then answer or refuse, and both show that they run.
+     */
+    private static @Nullable TlsCertificates usableCertificates(NodeDirectory directory) {
+        try {
+            return directory.certificates();
+        } catch (ConfigRefused unusable) {
+            return null;
         }
     }
 }
