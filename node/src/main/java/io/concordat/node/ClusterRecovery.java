@@ -166,7 +166,7 @@ public final class ClusterRecovery {
         if (program != null) {
             clients.add(new EnrolledClient("", program.key().publicKey(), false));
         }
-        long floor = new FloorChoice(Instant.now(), leastFloor, warnings).after(RestoreFloor.of(newest.settings()));
+        long floor = new FloorChoice(Instant.now(), leastFloor, warnings).after(RestoreFloor.highestIn(newest));
         SuccessorCluster cluster = new SuccessorCluster(
                 alone.withClients(clients),
                 floor,

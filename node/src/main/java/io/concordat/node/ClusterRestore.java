@@ -282,6 +282,6 @@ public final class ClusterRestore {
         boolean restored = head.history().epoch() > 0
                 && head.history().into(1).handover().ready().isEmpty();
         return new FloorChoice(clock.instant(), leastFloor, warnings)
-                .afterBackup(RestoreFloor.of(head.configuration().settings()), restored, head.taken());
+                .afterBackup(RestoreFloor.highestIn(head.configuration()), restored, head.taken());
     }
 }

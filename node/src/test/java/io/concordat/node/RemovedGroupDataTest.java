@@ -13,6 +13,7 @@ import io.concordat.api.GroupStatus;
 import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.GroupDefinition;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.internal.log.StoredGroups;
 import io.concordat.error.StartRefused;
@@ -25,6 +26,7 @@ import io.concordat.storage.StoppedDirectory;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -174,5 +176,36 @@ class RemovedGroupDataTest {
             assertThat(node.configuration().types()).containsOnlyKeys("tenant");
             assertThat(count(node.group("lacking"))).isEqualTo(2);
         }
+    }
+
+    @Test
+    void restoreAndRecoveryContinueAboveAGroupThatWasCreatedUnderAClockThatWasAhead() throws Exception {
+        Path backup = home.resolve("c.backup");
+        long inAnHour = 1_000 * Instant.now().plus(Duration.ofHours(1)).toEpochMilli();
+        long reached;
+        try (PortCluster cluster =
+                new PortCluster(home.resolve("c"), "raft", 1, Map.of("limits.state-bytes", "4MiB"))) {
+            start(cluster, 1);
+            String version =
+                    cluster.admin.createGroups("tenant", List.of()).types().get("tenant");
+            cluster.admin.change(next -> next.withGroups(
+                    List.of(new GroupDefinition(1, "early", List.of(), List.of(version), next.epoch())),
+                    "tenant",
+                    inAnHour));
+            cluster.admin.backup(backup);
+            Group early = cluster.running.get(1).group("early");
+            count(early);
+            reached = early.position();
+            cluster.admin.removeGroups(List.of("early"));
+        }
+
+        assertThat(ClusterRestore.from(backup).into(home.resolve("again")).floor())
+                .isGreaterThan(reached);
+        assertThat(ClusterRecovery.of(home.resolve("c").resolve("node-1"))
+                        .hostType("tenant", tenantsOf("n1"))
+                        .run()
+                        .floor())
+                .as("the name of the removed group may be used again")
+                .isGreaterThan(reached);
     }
 }

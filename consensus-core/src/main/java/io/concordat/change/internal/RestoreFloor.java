@@ -25,6 +25,16 @@ public final class RestoreFloor {
     }
 
     /**
+     * The floor that a successor of this cluster must pass. Those of groups count too, also of removed ones, because
+     * they come from the clock of an administrator, which may have been ahead.
+     */
+    public static long highestIn(Configuration cluster) {
+        return cluster.groups().stream()
+                .mapToLong(cluster::floorOf)
+                .reduce(Math.max(of(cluster.settings()), cluster.groupFloor()), Math::max);
+    }
+
+    /**
      * {@code wanted} as the configuration of a restored cluster. It executes no old log, so it begins with the newest
      * revision as every new cluster does. Earlier revisions cannot keep a floor.
      */
