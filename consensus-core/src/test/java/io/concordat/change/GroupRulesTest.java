@@ -59,6 +59,16 @@ class GroupRulesTest {
     }
 
     @Test
+    void theNameOfAGroupOfATypeNeverLeadsToTheDirectoryOfOtherStores() {
+        for (String name : List.of(".", "..")) {
+            assertThat(ChangeRules.violation(two, tenants(two.next(), 0, 3, name)))
+                    .contains("cannot be the name");
+        }
+        assertThat(ChangeRules.violation(two, tenants(two.next(), 0, 3, "acme.com")))
+                .isNull();
+    }
+
+    @Test
     void theFirstGroupStaysAndEveryGroupKeepsItsType() {
         assertThat(ChangeRules.violation(two, without(two.next(), "main"))).contains("cannot be removed");
         GroupDefinition acme = two.group("acme").orElseThrow();

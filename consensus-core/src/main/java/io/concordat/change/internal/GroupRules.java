@@ -75,6 +75,10 @@ public final class GroupRules {
         if (group.id() < 0 || group.name().isBlank()) {
             return "a group needs a name and a number from 0 on";
         }
+        // A program names the directory of a store after its group, and deletes that directory with the group.
+        if (next.typeOf(group).isPresent() && List.of(".", "..").contains(group.name())) {
+            return "'" + group.name() + "' cannot be the name of a group, because it is a path to other directories";
+        }
         if (group.since() != next.epoch()) {
             return "the new group '" + group.name() + "' must begin in epoch " + next.epoch();
         }

@@ -267,7 +267,9 @@ public final class StoreCheckpoints implements StoreKeeper {
     /** Empties the store of a group that was removed, unless another group has it by now. May be repeated. */
     public void discard(DurableStore used) throws IOException {
         List<String> names = list(used);
-        if (!names.stream().allMatch(name -> name.startsWith(owner))) {
+        // Data without a checkpoint is not from any group, and the program deletes the directory in removed().
+        boolean unowned = names.isEmpty() && summary(used).bytes() > 0;
+        if (unowned || !names.stream().allMatch(name -> name.startsWith(owner))) {
             return;
         }
         if (names.contains(origin)) {

@@ -16,6 +16,7 @@ public final class MemoryStore implements DurableStore {
     public Bytes value = Bytes.EMPTY;
     public int streams;
     public int received;
+    boolean removed;
     Runnable whileDeleting = () -> {};
 
     private static Summary of(Bytes value) {
@@ -73,5 +74,10 @@ public final class MemoryStore implements DurableStore {
     public void delete(String checkpoint) {
         whileDeleting.run();
         saved.remove(checkpoint);
+    }
+
+    @Override
+    public void removed() {
+        removed = true;
     }
 }
