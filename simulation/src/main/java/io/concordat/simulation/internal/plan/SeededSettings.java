@@ -87,12 +87,19 @@ public final class SeededSettings {
         return nodes.stream().map(node -> node + "=" + (random.below(3) - 1)).collect(Collectors.joining(","));
     }
 
-    /** {@code drawn} with priorities of the first members, and a wait so short that leaders move between the faults. */
-    public static Settings withPriorities(Settings drawn, int nodes, long seed) {
+    /**
+     * {@code drawn} with the settings that place leaders. With priorities, the wait is so short that leaders move
+     * between the faults. On busy machines no leader moves on purpose, so that each new term shows a lost one.
+     */
+    public static Settings withPlacement(Settings drawn, SimulationPlan plan, long seed) {
         TreeMap<String, String> values = new TreeMap<>(drawn.values());
-        List<Integer> all = IntStream.rangeClosed(1, nodes).boxed().toList();
-        values.putIfAbsent(LeaderPriorities.KEY, priorities(all, new SeededRandom(seed ^ PRIORITIES_SEED)));
-        values.putIfAbsent(LeaderPriorities.MOVE_AFTER, "200ms");
+        if (plan.priorities) {
+            List<Integer> all = IntStream.rangeClosed(1, plan.nodes).boxed().toList();
+            values.putIfAbsent(LeaderPriorities.KEY, priorities(all, new SeededRandom(seed ^ PRIORITIES_SEED)));
+            values.putIfAbsent(LeaderPriorities.MOVE_AFTER, "200ms");
+        } else if (plan.load != null) {
+            values.putIfAbsent(LeaderPriorities.MOVE_AFTER, "0s");
+        }
         return Settings.of(values);
     }
 
