@@ -84,6 +84,23 @@ class ThinUplinksTest {
         assertThat(term()).isEqualTo(term);
     }
 
+    /** A command that was sent is executed before all later ones of its session, even if its caller has given up. */
+    @ParameterizedTest
+    @CsvSource({"pbft", "raft"})
+    void aSessionThatHasOverloadedTheLinksIsSoonServedAgain(String protocol) {
+        start(protocol, Map.of());
+        ClientSession session = open();
+        limitUplinks(MEGABIT);
+        for (int writer = 0; writer < 50; writer++) {
+            keepWriting(session, Bytes.wrap(new byte[17_000]));
+        }
+        cluster.pass(60_000);
+        writing = false;
+        cluster.pass(10_000);
+
+        assertThat(cluster.await(session.submit(Bytes.EMPTY, TIMEOUT))).isInstanceOf(Outcome.Reply.class);
+    }
+
     @ParameterizedTest
     @CsvSource({"raft, 30000", "pbft, 125000"})
     void aClientBehindAThinLinkGetsMostOfItsRate(String protocol, long bytesPerSecond) {

@@ -15,6 +15,9 @@ public final class TransferTime {
     /** With the attempt itself, as long as members wait for a frame in transit. */
     private static final int MOST_ATTEMPTS = 15;
 
+    /** A bundle of this size is still large enough to be measured. */
+    private static final int LEAST_BUNDLE_BYTES = 4 * LEAST_MEASURED_BYTES;
+
     private final long attemptNanos;
     private long lastBytes = LEAST_MEASURED_BYTES;
     private long lastNanos;
@@ -52,6 +55,15 @@ public final class TransferTime {
     public long aloneUntil(long now, long usualNanos, long bytes, long deadline) {
         long measured = (Math.min(deadline, now + 2 * scaled(lastNanosOfGroup, bytes)) - now) / 2;
         return now + Math.max(usualNanos * (1 + Math.min(4, bytes / BYTES_PER_SECOND)), measured);
+    }
+
+    /**
+     * How many bytes of new commands a bundle should take: what has lately been answered within one attempt. A command
+     * that was sent holds up all later ones of its session, even after its caller has given up. One that waits can
+     * still be refused.
+     */
+    public long bundleBytes() {
+        return Math.max(LEAST_BUNDLE_BYTES, (long) ((double) lastBytes * attemptNanos / Math.max(1, lastNanos)));
     }
 
     /** The time beyond one attempt after which a bundle is sent again. */

@@ -133,9 +133,9 @@ final class CommandWindow {
         return true;
     }
 
-    /** The next bundle: first commands to repeat, then new ones. Null when there are none, or no room for them. */
+    /** The next bundle: first commands to repeat, then new ones until it has {@code enoughBytes}. Null when there are none, or no room for them. */
     @Nullable
-    Sending nextSending() {
+    Sending nextSending(long enoughBytes) {
         if (overfillsSession()) {
             return null;
         }
@@ -149,6 +149,9 @@ final class CommandWindow {
         while (commands.size() < limits.bundleCommands() && sendAt < end) {
             PendingCommand command = sendAt < next ? at(sendAt) : firstQueued();
             if (command == null || size + 4 + command.bytes.length() > limits.bundleBytes()) {
+                break;
+            }
+            if (sendAt == next && size >= enoughBytes) {
                 break;
             }
             if (sendAt == next) {

@@ -378,7 +378,7 @@ public final class SessionCore {
             lastNode = leader.node();
         }
         while (commands && pipeline.hasRoom(inFlight.size(), context.now()) && flow.admits(turn)) {
-            CommandWindow.Sending next = window.nextSending();
+            CommandWindow.Sending next = window.nextSending(context.transfers.bundleBytes());
             if (next == null) {
                 break;
             }

@@ -100,7 +100,9 @@ public abstract class SimulatedWorld implements VirtualTime.Observer {
                 time, random.split(), machines.nodes(), machines.others(), limits.connectionOutboundBytes());
         network.distance(plan.delayNanos, plan.bytesPerSecond);
         Settings drawn = SeededSettings.draw(plan.settings, random.split(), random.split());
-        this.settings = changes.revision() >= LeaderPriorities.REVISION ? SeededSettings.withPlacement(drawn, plan, seed) : drawn;
+        this.settings = changes.revision() >= LeaderPriorities.REVISION
+                ? SeededSettings.withPlacement(drawn, plan, seed)
+                : drawn;
         this.first = firstConfiguration();
     }
 
