@@ -33,6 +33,7 @@ import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotRequests;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +74,7 @@ public final class PbftProtocol implements Protocol {
     private long keptAfter = Long.MAX_VALUE;
     private long executed;
     private long executedAtTick;
-    private Set<Integer> inTransit = Set.of();
+    private Set<Integer> inTransit = Collections.emptySortedSet();
 
     public PbftProtocol(ProtocolStart start) {
         this.epoch = start.members().epoch();

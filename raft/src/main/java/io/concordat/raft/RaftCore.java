@@ -7,6 +7,7 @@ import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.StepOutput;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Set;
 
 /**
@@ -32,7 +33,7 @@ final class RaftCore {
     final ApplyCursor applying;
     final Fitness fitness;
     /** See {@link io.concordat.protocol.Protocol#inTransit}. */
-    Set<Integer> inTransit = Set.of();
+    Set<Integer> inTransit = Collections.emptySortedSet();
 
     private boolean avoidsLeading;
     private long now = Long.MIN_VALUE;

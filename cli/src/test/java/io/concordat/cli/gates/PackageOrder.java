@@ -18,7 +18,8 @@ final class PackageOrder {
             "client",
             "change feed core session reads routing link",
             "engine",
-            "host restore group replica apply intake idle peers context diagnosis epoch snapshot log execution state",
+            "host restore group replica apply intake idle peers context leading diagnosis epoch snapshot log execution"
+                    + " state",
             "node",
             "restore local forming http member meters directory code process",
             "net",

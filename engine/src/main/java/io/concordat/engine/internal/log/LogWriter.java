@@ -171,7 +171,7 @@ public final class LogWriter {
                 // The next write of another group stops the node, and its next start erases the log.
             }
         };
-        LogWrite write = log.admitErasure();
+        LogWrite write = log.admitErasure(EpochRecords.deleteAll());
         wakeAfter(() -> queue.add(new Submission(log, write, forget, null)));
     }
 

@@ -188,9 +188,9 @@ public final class RecordLog {
     }
 
     /** The last write of a group that was removed. On the replica's loop. */
-    LogWrite admitErasure() {
+    LogWrite admitErasure(List<RecordOp> deletions) {
         erased = true;
-        return new LogWrite(++lastIoSeq, EpochRecords.deleteAll(), null, null);
+        return new LogWrite(++lastIoSeq, deletions, null, null);
     }
 
     boolean erased() {
