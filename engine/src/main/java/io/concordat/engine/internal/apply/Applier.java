@@ -489,7 +489,7 @@ public final class Applier {
         Applied done = machine().apply(entry, replies::awaits, deliver);
         counters.batches.increment();
         done.results().forEach(deliver);
-        replies.emitted(done.events());
+        replies.emitted(done.events(), machine());
         snapshots.executed(entry, machine());
         divergence.keyed.own(done.index(), machine().fingerprint());
         samples.executed(done.index(), done.effectiveNanos(), true);

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.apply;
 
 import io.concordat.batch.Bundle;
+import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ExecutedRuns;
 import io.concordat.engine.internal.context.ReplicaContext;
@@ -71,9 +72,9 @@ final class CommandReplies {
     }
 
     /** The events of a batch, after its results. */
-    void emitted(List<SessionEvents> events) {
+    void emitted(List<SessionEvents> events, GroupMachine machine) {
         if (sendsEvents()) {
-            events.forEach(this::send);
+            events.forEach(each -> send(each, machine));
         }
     }
 
@@ -85,9 +86,18 @@ final class CommandReplies {
         for (BundleResult part : result.parts(mostBytes)) {
             route.connection().send(frames.replies(part, index, role.get().leader()));
         }
-        if (sendsEvents() && result.error() == null && route.greet()) {
-            // A reconnected client may have missed events that were sent over its old connection.
-            for (SessionEvents events : machine.unacknowledgedEvents(result.session())) {
+        if (sendsEvents() && result.error() == null) {
+            greet(route, result.session(), machine);
+        }
+    }
+
+    /**
+     * A reconnected client may have missed events that were sent over its old connection. They must precede any newer
+     * event, because a client that sees a gap closes the connection again.
+     */
+    private void greet(Routes.Route route, Bytes session, GroupMachine machine) {
+        if (route.greet()) {
+            for (SessionEvents events : machine.unacknowledgedEvents(session)) {
                 route.connection().send(frames.events(events));
             }
         }
@@ -97,9 +107,10 @@ final class CommandReplies {
         return !standing.outvoted() && (everyMember || role.get().role().leads());
     }
 
-    private void send(SessionEvents events) {
+    private void send(SessionEvents events, GroupMachine machine) {
         Routes.Route route = routes.of(new SessionKey(events.session(), events.clientKey()));
         if (route != null) {
+            greet(route, events.session(), machine);
             route.connection().send(frames.events(events));
         }
     }
