@@ -97,6 +97,7 @@ public final class PbftProtocol implements Protocol {
         this.recovery = new PbftStateLossRecovery(core, execution, checkpoints, changer, start.random());
         new RecordLoader(core, checkpoints, changer, compaction).restore(start);
         recovery.start(start.recovery(), PbftRecords.explainsView(start));
+        retransmission.stepped();
         this.executed = execution.executed();
         this.reads = new ReadBarrier(core, execution);
         this.filter = new EnvelopeFilter(core, execution);
@@ -118,6 +119,7 @@ public final class PbftProtocol implements Protocol {
         core.out.announce(role(), core.view.number(), leader());
         filter.update();
         core.writes.issued(core.out.flush(execution.tail(), effects));
+        retransmission.stepped();
     }
 
     private void announceIntake() {

@@ -30,6 +30,11 @@ final class Retransmission {
     private final PeerContact contact;
     private final SortedMap<Integer, Repeats> repeats = new TreeMap<>();
 
+    /** The newest VIEW-CHANGE or NEW-VIEW, and the write after which its first copy leaves. */
+    private @Nullable Signed ofView;
+
+    private long ofViewAfterWrite;
+
     Retransmission(
             PbftCore core, SlotExecution execution, Checkpoints checkpoints, ViewChanger changer, PeerContact contact) {
         this.core = core;
@@ -52,6 +57,20 @@ final class Retransmission {
         repeatsTo(sender).answered();
     }
 
+    /** After each step, when its write is issued. */
+    @SuppressWarnings("ReferenceEquality") // comparing hundreds of signatures in each step would cost too much
+    void stepped() {
+        Signed newest = newestOfView();
+        if (newest != ofView) {
+            ofView = newest;
+            ofViewAfterWrite = core.writes.last();
+        }
+    }
+
+    private @Nullable Signed newestOfView() {
+        return core.view.active() ? changer.begun() : changer.leaving();
+    }
+
     /** What was under way to {@code member} on its last connection is lost. */
     void connected(int member) {
         repeatsTo(member).allLost();
@@ -60,8 +79,9 @@ final class Retransmission {
     private void aboutViews(int to, Beat beat) {
         long number = core.view.number();
         boolean behind = beat.term() < number || (beat.term() == number && !beat.active());
-        Signed last = core.view.active() ? changer.begun() : changer.leaving();
-        if (behind && last != null) {
+        Signed last = newestOfView();
+        // A first copy that still waits for the disk will use a new connection too.
+        if (behind && last != null && core.writes.isSynced(ofViewAfterWrite)) {
             Subject subject = last.statement().signer() == core.self ? Subject.VIEW : Subject.RELAYED_VIEW;
             if (repeats(to, subject, last.kind())) {
                 core.out.sendAfterSync(to, last);
