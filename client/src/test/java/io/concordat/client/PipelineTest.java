@@ -277,6 +277,27 @@ class PipelineTest {
         assertThat(nodes.arrived).extracting(FakeNodes.Arrived::commands).containsExactly(List.of("a"), List.of("b"));
     }
 
+    /** The refusal may answer an earlier copy, while the node has taken a later one. */
+    @Test
+    void aBundleThatMayHaveArrivedIsRepeatedUnchangedAfterAnOverload() {
+        ClientSession session = world.openSession();
+        CompletableFuture<Outcome> a = submit(session, "a");
+        world.settle();
+        Bytes first = nodes.next().bundle().encoded();
+        world.runtime.run(Duration.ofMillis(2_300));
+        nodes.busy(nodes.next(), 50);
+        world.settle();
+        CompletableFuture<Outcome> b = submit(session, "b");
+        world.runtime.run(Duration.ofMillis(300));
+
+        FakeNodes.Arrived again = nodes.next();
+        assertThat(again.bundle().encoded()).isEqualTo(first);
+        nodes.execute(again);
+        nodes.execute(nodes.next());
+        world.settle();
+        assertThat(List.of(a, b)).allMatch(CompletableFuture::isDone);
+    }
+
     /** A slow member still holds the first copy, and would order any other bundle with these commands too. */
     @Test
     void aBundleThatTimesOutIsRepeatedUnchangedUntilTheGroupIsBusy() {

@@ -490,7 +490,9 @@ public final class SessionCore {
                 if (router.routing().provesNothingHappened(results.failure())) {
                     window.nothingHappened(sent.first(), certainCount(sent));
                 }
-                if (code == ErrorCode.BUSY || code == ErrorCode.GAP) {
+                // An overloaded node names a pause. It may have taken another copy, which it would not recognize.
+                if (code == ErrorCode.GAP
+                        || (code == ErrorCode.BUSY && results.failure().retryAfterMillis() == 0)) {
                     window.signAnew(sent.first());
                 }
                 failed(from, results.failure(), code);
