@@ -66,6 +66,31 @@ final class PendingRequests {
                 queues.remove(bundle.clientKey());
             }
         }
+        if (!queues.isEmpty()) {
+            dropAcknowledged(batch);
+        }
+    }
+
+    /** A client that has signed for its results got them from another bundle. An earlier copy needs no slot. */
+    private void dropAcknowledged(Batch batch) {
+        Map<Bytes, Map<Bytes, Long>> byKey = new LinkedHashMap<>();
+        for (Bundle bundle : batch.bundles()) {
+            if (bundle.kind() == Bundle.Kind.COMMANDS && queues.containsKey(bundle.clientKey())) {
+                byKey.computeIfAbsent(bundle.clientKey(), key -> new LinkedHashMap<>())
+                        .merge(bundle.session(), bundle.repliesAcknowledged(), Math::max);
+            }
+        }
+        byKey.forEach((key, acknowledged) -> queues.computeIfPresent(key, (same, queue) -> {
+            for (Iterator<Bundle> all = queue.values().iterator(); all.hasNext(); ) {
+                Bundle waiting = all.next();
+                if (waiting.kind() == Bundle.Kind.COMMANDS
+                        && waiting.lastNumber() <= acknowledged.getOrDefault(waiting.session(), -1L)) {
+                    all.remove();
+                    watched.remove(waiting.digest());
+                }
+            }
+            return queue.isEmpty() ? null : queue;
+        }));
     }
 
     /** Whether a request or a deadline waits. Beats are then more frequent. */

@@ -191,6 +191,39 @@ class PendingRequestsTest {
         assertThat(agreed()).isEqualTo(1);
     }
 
+    /** The client has sent these commands again in another bundle, and has their results. */
+    @Test
+    void aBackupStopsWaitingForCommandsThatTheirClientHasAcknowledged() {
+        group.settle();
+        group.member(2).step(new Event.BundlePending(command(1, 5, 0)));
+        group.member(1).step(new Event.Proposed(1, 0, List.of(command(1, 6, 5))));
+        group.pass(3_000);
+
+        assertThat(group.sent).noneMatch(TestGroup.Flight::isForward);
+    }
+
+    @Test
+    void anAcknowledgementEndsNoWaitForLaterCommandsOrForAnotherSession() {
+        group.settle();
+        group.member(2).step(new Event.BundlePending(command(1, 6, 0)));
+        group.member(2).step(new Event.BundlePending(command(2, 5, 0)));
+        group.member(1).step(new Event.Proposed(1, 0, List.of(command(1, 7, 5))));
+        group.pass(3_000);
+
+        assertThat(group.sent).filteredOn(TestGroup.Flight::isForward).hasSize(2);
+    }
+
+    private static Bundle command(int session, long number, long acknowledged) {
+        Bundle named = TestMember.request(session);
+        return Bundle.commands(
+                new Bundle.Identity(named.cluster(), 0, named.session(), named.clientKey()),
+                number,
+                List.of(Bytes.EMPTY),
+                acknowledged,
+                0,
+                text -> Bytes.EMPTY);
+    }
+
     @Test
     void aLateForwardIsOrderedAgainOnlyIfItsSenderHadExecutedTheRequest() {
         group.settle();

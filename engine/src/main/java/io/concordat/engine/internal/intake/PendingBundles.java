@@ -9,6 +9,7 @@ import io.concordat.transport.Transport.ClientConnection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -206,6 +207,7 @@ public final class PendingBundles {
     Entry settle(Bundle bundle, long now) {
         SessionKey key = SessionKey.of(bundle);
         agreed(key, bundle);
+        dropAcknowledged(key, bundle);
         Waiting waiting = sessions.get(key);
         Entry entry = waiting == null ? null : find(waiting, bundle);
         if (waiting == null || entry == null) {
@@ -293,6 +295,24 @@ public final class PendingBundles {
     void refuseAll(ClientFrames.Refusal why) {
         refuse(all(), why);
         refusedFrom.clear();
+    }
+
+    /** The client has got their results from another bundle, so earlier copies of these commands need no slot. */
+    private void dropAcknowledged(SessionKey key, Bundle executed) {
+        Waiting waiting = executed.kind() == Bundle.Kind.COMMANDS ? sessions.get(key) : null;
+        if (waiting == null) {
+            return;
+        }
+        for (Iterator<Entry> all = waiting.entries.iterator(); all.hasNext(); ) {
+            Entry entry = all.next();
+            if (entry.bundle.kind() == Bundle.Kind.COMMANDS
+                    && entry.bundle.lastNumber() < executed.firstNumber()
+                    && entry.bundle.lastNumber() <= executed.repliesAcknowledged()) {
+                entry.answered = true;
+                all.remove();
+                remove(key, waiting, entry);
+            }
+        }
     }
 
     private static @Nullable Entry find(Waiting waiting, Bundle bundle) {
