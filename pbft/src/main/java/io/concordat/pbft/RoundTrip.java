@@ -12,6 +12,9 @@ final class RoundTrip {
     /** For the backup's disk. Without it, proposals in a local network would wait for the backup's next tick. */
     private static final long LOCAL_NANOS = 20_000_000;
 
+    /** The first proposal of a view may have waited through an outage. Later ones must not wait nearly as long. */
+    private static final long LONGEST_NANOS = 1_000_000_000;
+
     private long fastest = Long.MAX_VALUE;
     /** The slot that is being timed; 0 for none. */
     private long timed;
@@ -39,6 +42,6 @@ final class RoundTrip {
     }
 
     long nanos() {
-        return fastest == Long.MAX_VALUE ? 0 : Math.max(0, fastest / 4 * 3 - LOCAL_NANOS);
+        return fastest == Long.MAX_VALUE ? 0 : Math.min(LONGEST_NANOS, Math.max(0, fastest / 4 * 3 - LOCAL_NANOS));
     }
 }

@@ -8,6 +8,8 @@ import io.concordat.protocol.Event;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What late proposals cost a group of correct members. The first primary is node 1, and the request timeout is 2 s. */
 class LostClusterTimeTest {
@@ -90,8 +92,9 @@ class LostClusterTimeTest {
     }
 
     /** The primary takes its fastest proposal for the round trip, and here the only ones so far have stalled. */
-    @Test
-    void aViewThatBeginsWithSlowProposalsDoesNotStaySlow() {
+    @ParameterizedTest
+    @ValueSource(ints = {1_500, 8_000})
+    void aViewThatBeginsWithSlowProposalsDoesNotStaySlow(int stalledMillis) {
         group.member(2).step(new Event.Received(3, TestSignatures.complaints(0, 3, 4)));
         group.settle();
         group.pass(600);
@@ -102,7 +105,7 @@ class LostClusterTimeTest {
         List<Flight> stalled = group.sent.stream()
                 .filter(f -> f.message() instanceof PrePrepare)
                 .toList();
-        group.pass(1_500);
+        group.pass(stalledMillis);
         group.loseNothing();
         stalled.forEach(group::deliver);
         group.pass(600);
