@@ -178,12 +178,12 @@ public final class RemoteFeed {
      */
     private void endIfIndexIsForeign() {
         if (sources.stream().filter(FeedSource::lacksFirstIndex).count() >= quorum) {
-            delivery.end(
-                    new ClientException(
-                            ErrorCode.USAGE,
-                            "the group has never reached index " + afterIndex
-                                    + ". If that index is from another cluster,"
-                                    + " or the group was created again since, load the state again and listen after its index"));
+            delivery.end(new ClientException(
+                    ErrorCode.USAGE,
+                    "the group has never reached index " + afterIndex
+                            + ". If that index is from another cluster,"
+                            + " or the group was created again since, load the state again and listen after"
+                            + " its index"));
         }
     }
 

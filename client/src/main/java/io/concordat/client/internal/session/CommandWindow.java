@@ -133,7 +133,10 @@ final class CommandWindow {
         return true;
     }
 
-    /** The next bundle: first commands to repeat, then new ones until it has {@code enoughBytes}. Null when there are none, or no room for them. */
+    /**
+     * The next bundle: first commands to repeat, then new ones until it has {@code enoughBytes}. Null when there are
+     * none, or no room for them.
+     */
     @Nullable
     Sending nextSending(long enoughBytes) {
         if (overfillsSession()) {
