@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Completes the futures of one reply frame in one task. Commands that the callbacks submit in the meantime are held
- * back and become one bundle, except in {@link #deliverLast}. When a callback blocks, further tasks complete the rest.
- * Confined to the loop, except {@link #isHere} and {@link #sendsHere}.
+ * Completes the futures of one reply frame: each on the thread that waits for it, or else together in one task.
+ * Commands that are submitted in the meantime are held back and become one bundle, except in {@link #deliverLast}. When
+ * a callback blocks, further tasks complete the rest. Confined to the loop, except {@link #isUnderWay} and {@link
+ * #sendsHere}.
  */
 final class Delivery {
     /** The longest time for which a callback holds back other commands and results. */
@@ -30,8 +30,6 @@ final class Delivery {
     private final AtomicInteger underWay = new AtomicInteger();
     /** Futures of {@link #deliverLast} that wait for a thread. */
     private final AtomicInteger lastUntaken = new AtomicInteger();
-    /** The thread that runs callbacks now. It sends their commands at the end, so they need not wake the loop. */
-    private volatile @Nullable Thread deliverer;
 
     private final AtomicBoolean cameAlone = new AtomicBoolean();
 
@@ -50,13 +48,9 @@ final class Delivery {
         this.pump = pump;
     }
 
+    /** If so, the commands submitted so far are taken at its end or at the next tick, and need not wake the loop. */
     boolean isUnderWay() {
         return underWay.get() != 0;
-    }
-
-    /** Whether the current thread runs a callback. Its commands are taken when the callbacks have returned. */
-    boolean isHere() {
-        return Thread.currentThread() == deliverer && isUnderWay();
     }
 
     /** Whether each future has a thread that completes it, so that the loop's timers are no longer needed. */
@@ -73,7 +67,7 @@ final class Delivery {
         runs.add(run);
         underWay.incrementAndGet();
         tickLater();
-        run.addTasks(1);
+        run.begin();
     }
 
     /**
@@ -124,6 +118,7 @@ final class Delivery {
         private final List<PendingCommand> commands;
         private final AtomicInteger next = new AtomicInteger();
         private final AtomicInteger started = new AtomicInteger();
+        private final AtomicInteger completedByWaiters = new AtomicInteger();
         private final AtomicBoolean over = new AtomicBoolean();
         private int tasks;
         private int ticks;
@@ -131,6 +126,26 @@ final class Delivery {
 
         Run(List<PendingCommand> commands) {
             this.commands = commands;
+        }
+
+        /** From the first future without a waiter, a task keeps the order: its caller may wait for a later one. */
+        void begin() {
+            while (!allTaken() && handToWaiter(commands.get(next.get()))) {
+                next.incrementAndGet();
+            }
+            if (!allTaken()) {
+                addTasks(1);
+            }
+        }
+
+        private boolean handToWaiter(PendingCommand command) {
+            return CallFuture.handToWaiter(command, () -> {
+                command.notifyCaller();
+                if (completedByWaiters.incrementAndGet() == commands.size() && end() && !submissions.isEmpty()) {
+                    // Not on this thread, so that its own next command can still join the bundle.
+                    loop.execute(() -> pump.pump(false));
+                }
+            });
         }
 
         boolean allTaken() {
@@ -167,7 +182,6 @@ final class Delivery {
 
         private void complete() {
             started.incrementAndGet();
-            deliverer = Thread.currentThread();
             boolean interrupted = false;
             try {
                 for (int i = next.getAndIncrement(); i < commands.size(); i = next.getAndIncrement()) {
@@ -176,7 +190,6 @@ final class Delivery {
                     commands.get(i).notifyCaller();
                 }
             } finally {
-                deliverer = null;
                 if (end() && !submissions.isEmpty()) {
                     loop.executeHereWhenIdle(() -> pump.pump(false));
                 }

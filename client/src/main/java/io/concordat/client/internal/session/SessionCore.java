@@ -163,7 +163,8 @@ public final class SessionCore {
         if (beyond) {
             Futures.whenDone(pending, () -> beyondLimits.set(0));
         }
-        if (submissions.push(pending) && !delivery.isHere()) {
+        // The loop of an ended session may have stopped its timers, so a blocked callback would hold this for ever.
+        if (submissions.push(pending) && (!delivery.isUnderWay() || ended != null)) {
             if (delivery.sendsHere()) {
                 // The caller may hold locks of its own. No task of the loop runs a user's code, so none needs them.
                 context.loop.executeHereWhenIdle(this::pump);
