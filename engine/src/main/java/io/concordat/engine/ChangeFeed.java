@@ -3,6 +3,7 @@ package io.concordat.engine;
 import io.concordat.api.Changes;
 import io.concordat.change.internal.RemovedGroup;
 import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.feed.internal.FeedBatch;
 import io.concordat.feed.internal.GapHandling;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.Uninterruptibly;
@@ -122,11 +123,12 @@ public final class ChangeFeed {
 
     /** {@code withoutCommand}: see {@link Changes.Listener#changedWithoutCommand}. */
     public void applied(Changes changes, boolean withoutCommand) {
+        PackedChanges batch = new PackedChanges(changes, withoutCommand);
         synchronized (memory) {
             if (removed) {
                 return;
             }
-            memory.free -= kept.add(changes, withoutCommand);
+            memory.free -= kept.add(batch);
             while (memory.free < 0) {
                 ChangeFeed largest = largestThatMayDrop();
                 if (largest == null) {
@@ -325,14 +327,14 @@ public final class ChangeFeed {
                     delivered = Math.max(delivered, kept.dropped());
                     return this::gap;
                 }
-                Changes changes = kept.after(delivered);
-                delivered = changes.index();
-                boolean withoutCommand = kept.changedWithoutCommand(delivered);
+                PackedChanges packed = kept.after(delivered);
+                delivered = packed.index();
                 return () -> {
-                    if (withoutCommand) {
-                        call(() -> listener.changedWithoutCommand(changes.index()));
+                    FeedBatch batch = packed.unpack();
+                    if (batch.withoutCommand()) {
+                        call(() -> listener.changedWithoutCommand(packed.index()));
                     }
-                    call(() -> listener.applied(changes));
+                    call(() -> listener.applied(batch.changes()));
                 };
             }
         }

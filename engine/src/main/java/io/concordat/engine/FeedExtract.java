@@ -1,6 +1,5 @@
 package io.concordat.engine;
 
-import io.concordat.feed.internal.FeedBatch;
 import io.concordat.feed.internal.FeedPage;
 import io.concordat.feed.internal.FeedPiece;
 import io.concordat.feed.internal.FeedPosition;
@@ -14,7 +13,7 @@ import java.util.List;
  * @param dropped changes up to this index are not kept
  * @param batches the first {@link #MOST_BATCHES}
  */
-record FeedExtract(long dropped, long executed, long repairedAt, List<FeedBatch> batches) {
+record FeedExtract(long dropped, long executed, long repairedAt, List<PackedChanges> batches) {
     static final int MOST_BATCHES = 2_048;
 
     /** {@code from} lies in the batch for which this was made. The page gets at least one piece if there is one. */
@@ -24,10 +23,10 @@ record FeedExtract(long dropped, long executed, long repairedAt, List<FeedBatch>
         }
         List<FeedPiece> pieces = new ArrayList<>();
         int room = mostBytes;
-        for (FeedBatch batch : batches) {
-            int first = batch.changes().index() == from.index() ? from.piece() : 0;
+        for (PackedChanges batch : batches) {
+            int first = batch.index() == from.index() ? from.piece() : 0;
             // One more than fits, so that a batch is never cut without notice.
-            for (FeedPiece piece : batch.pieces(first, Math.max(0, room) / FeedPiece.BYTES + 2)) {
+            for (FeedPiece piece : batch.unpack().pieces(first, Math.max(0, room) / FeedPiece.BYTES + 2)) {
                 room -= piece.weight();
                 if (room < 0 && !pieces.isEmpty()) {
                     return new FeedPage(0, executed, repairedAt, pieces, true);
