@@ -112,6 +112,14 @@ public interface Transport extends AutoCloseable {
         void send(Frame frame);
 
         void close(String reason);
+
+        /**
+         * On this connection's I/O thread, runs {@code task} once that thread has passed on the frames that have
+         * already arrived, those of other connections too. On any other thread, runs it at once.
+         */
+        default void afterReading(Runnable task) {
+            task.run();
+        }
     }
 
     /** Connects a client to nodes, by node number. Thread-safe; nothing here blocks. */

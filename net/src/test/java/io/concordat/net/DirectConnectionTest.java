@@ -12,6 +12,8 @@ import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.ClientDialer;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,19 @@ class DirectConnectionTest {
         for (int i = 0; i < 200; i++) {
             assertThat(node.reports.next()).isEqualTo(new Report("client sent", query(i)));
         }
+    }
+
+    @Test
+    void onlyTheIoThreadPutsOffATaskUntilItHasRead() throws Exception {
+        BlockingQueue<String> order = new LinkedBlockingQueue<>();
+        connection.afterReading(() -> order.add("at once"));
+        assertThat(order.poll()).isEqualTo("at once");
+
+        node.transport.afterReading(() -> {
+            connection.afterReading(() -> order.add("put off"));
+            order.add("read");
+        });
+        assertThat(List.of(order.take(), order.take())).containsExactly("read", "put off");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.MpscQueue;
+import io.concordat.transport.Transport.ClientConnection;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -52,6 +53,20 @@ public abstract class ReplicaLoop {
 
     /** As above; {@code afterStop} runs instead if the loop has stopped, and must not throw. */
     public final void postHere(Runnable input, Runnable afterStop) {
+        offer(input, afterStop);
+        drainHere();
+    }
+
+    /**
+     * As above, for a request. The work begins when the I/O thread has posted all requests that arrived with this one,
+     * so that they share a batch or a round of reads. It does not wait for any that have yet to arrive.
+     */
+    public final void postFrom(ClientConnection client, Runnable input, Runnable afterStop) {
+        offer(input, afterStop);
+        client.afterReading(this::drainHere);
+    }
+
+    private void offer(Runnable input, Runnable afterStop) {
         inputs.offer(() -> {
             if (stopped) {
                 afterStop.run();
@@ -59,7 +74,10 @@ public abstract class ReplicaLoop {
                 guarded(input);
             }
         });
-        if (!woken.get() && woken.compareAndSet(false, true)) {
+    }
+
+    private void drainHere() {
+        if (!inputs.isEmpty() && !woken.get() && woken.compareAndSet(false, true)) {
             loop.executeHereWhenIdle(this::drain);
         }
     }

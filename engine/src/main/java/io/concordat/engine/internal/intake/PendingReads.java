@@ -69,9 +69,12 @@ public final class PendingReads {
     /**
      * Begins a round for all waiting queries and returns its number; null when none waits or enough rounds are open.
      * Queries that waited too long are refused.
+     *
+     * @param inTurn whether the protocol confirms one round after the other, as a Raft leader does. A second round
+     *     would then begin no sooner, but would exclude the queries that arrive until it does
      */
-    public @Nullable Long nextRound(long now) {
-        if (noneWaits() || rounds.size() >= ROUNDS) {
+    public @Nullable Long nextRound(long now, boolean inTurn) {
+        if (noneWaits() || rounds.size() >= (inTurn ? 1 : ROUNDS)) {
             return null;
         }
         expire(now);

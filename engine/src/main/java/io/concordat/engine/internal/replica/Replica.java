@@ -456,10 +456,11 @@ public final class Replica extends ReplicaLoop {
         placement.afterInputs();
         leaderWork.afterInputs(role.term());
         batcher.next(now);
-        Long round = reads.nextRound(now);
+        boolean inTurn = role.role().leads() && !context.everyMember();
+        Long round = reads.nextRound(now, inTurn);
         while (round != null) {
             step(new Event.ReadRequested(round));
-            round = reads.nextRound(now);
+            round = reads.nextRound(now, inTurn);
         }
         ticker.check();
     }

@@ -11,6 +11,7 @@ import io.concordat.net.internal.frame.NoRoomForFrame;
 import io.concordat.net.internal.frame.OutboundQueue;
 import io.concordat.net.internal.handshake.ServerHandshake;
 import io.concordat.net.internal.handshake.ServerHandshake.PortRole;
+import io.concordat.net.internal.socket.IoLoops;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
@@ -331,6 +332,11 @@ public final class ClientPort implements PortRole {
                 counter.increment();
                 close(reason);
             }
+        }
+
+        @Override
+        public void afterReading(Runnable task) {
+            IoLoops.afterReading(channel.eventLoop(), task);
         }
 
         @Override

@@ -2,17 +2,18 @@ package io.concordat.net.internal.client;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.error.ErrorCode;
+import io.concordat.net.internal.socket.IoLoops;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.concordat.runtime.internal.OwnClient;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientDialer;
 import io.concordat.transport.Transport.ClientReceiver;
+import io.netty.channel.EventLoop;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,14 +34,14 @@ public final class DirectConnection implements OwnClient {
     private final Bytes key;
     private final ClientReceiver member;
     private final ClientDialer.Listener client;
-    private final Executor io;
+    private final EventLoop io;
     private final Queue<Frame> requests = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean reading = new AtomicBoolean();
     private final CompletableFuture<RejectReason> ended = new CompletableFuture<>();
     private volatile boolean paused;
 
-    DirectConnection(Endpoint endpoint, Bytes key, ClientReceiver member, ClientDialer.Listener client, Executor io) {
+    DirectConnection(Endpoint endpoint, Bytes key, ClientReceiver member, ClientDialer.Listener client, EventLoop io) {
         this.endpoint = endpoint;
         this.key = key;
         this.member = member;
@@ -131,6 +132,11 @@ public final class DirectConnection implements OwnClient {
                     frame.header(),
                     Bytes.wrap(frame.joinedPayload().toArray())));
         }
+    }
+
+    @Override
+    public void afterReading(Runnable task) {
+        IoLoops.afterReading(io, task);
     }
 
     @Override

@@ -135,6 +135,15 @@ public final class IoLoops implements AutoCloseable {
         }
     }
 
+    /** See {@code ClientConnection.afterReading}. An event loop serves all ready sockets before its tasks. */
+    public static void afterReading(EventLoop loop, Runnable task) {
+        if (loop.inEventLoop() && !loop.isShuttingDown()) {
+            loop.execute(task);
+        } else {
+            task.run();
+        }
+    }
+
     public EventLoop next() {
         return group.next();
     }

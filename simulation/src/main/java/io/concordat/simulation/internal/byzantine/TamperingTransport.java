@@ -135,6 +135,11 @@ final class TamperingTransport implements Transport {
         }
 
         @Override
+        public void afterReading(Runnable task) {
+            correct.afterReading(task);
+        }
+
+        @Override
         public void pause() {
             correct.pause();
         }

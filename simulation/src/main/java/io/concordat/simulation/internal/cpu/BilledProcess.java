@@ -56,6 +56,11 @@ public final class BilledProcess implements ProcessCpu {
     }
 
     @Override
+    public boolean isReading() {
+        return running != null && reading;
+    }
+
+    @Override
     public Executor newOutbox() {
         OrderedEffects outbox = new OrderedEffects();
         return effect -> outbox.add(running, effect);

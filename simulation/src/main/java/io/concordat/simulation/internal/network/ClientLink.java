@@ -3,6 +3,7 @@ package io.concordat.simulation.internal.network;
 import io.concordat.bytes.Bytes;
 import io.concordat.simulation.internal.network.SimulatedNetwork.NodeEndpoint;
 import io.concordat.simulation.internal.time.Incarnation;
+import io.concordat.simulation.internal.time.ProcessCpu;
 import io.concordat.simulation.internal.time.ProcessCpu.Work;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.transport.Frame;
@@ -156,6 +157,16 @@ final class ClientLink {
                     ClientLink.this.close(reason);
                 }
             });
+        }
+
+        @Override
+        public void afterReading(Runnable task) {
+            ProcessCpu cpu = node.incarnation.cpu();
+            if (cpu.isReading()) {
+                cpu.afterReading(task);
+            } else {
+                task.run();
+            }
         }
 
         @Override

@@ -41,6 +41,11 @@ public interface ProcessCpu {
         task.run();
     }
 
+    /** Whether the running task is one of the I/O thread, behind which frames may wait. */
+    default boolean isReading() {
+        return false;
+    }
+
     /** Takes effects of tasks. They leave in order, each when its task is paid for. */
     default Executor newOutbox() {
         return Runnable::run;
