@@ -83,8 +83,7 @@ public final class ClientOptions {
         try (ClusterConnection connection = ofFirstGroup().connect()) {
             refresh(connection, timeout);
             List<String> names = groups(connection.present());
-            ConnectionPool shared = new ConnectionPool(
-                    directory(), connection.cluster(), connection.client().history(), readIdentity());
+            ConnectionPool shared = poolLike(connection);
             List<ClientOptions> all = new ArrayList<>();
             for (String name : names) {
                 ClientOptions one = copy(name, admin);
@@ -93,6 +92,11 @@ public final class ClientOptions {
             }
             return new GroupOptions(all, shared);
         }
+    }
+
+    /** For further clients of the cluster of {@code first}, which share their threads. */
+    public ConnectionPool poolLike(ClusterConnection first) {
+        return new ConnectionPool(directory(), first.cluster(), first.client().history(), readIdentity());
     }
 
     /** Learns the epoch in force through a connection to group 0. The known one stays if no node answers. */

@@ -142,9 +142,7 @@ public final class BenchCommand extends ClientCommand {
         }
         List<ClusterConnection> connections = new ArrayList<>();
         try {
-            for (int i = 0; i < clients; i++) {
-                connections.add(target.connect());
-            }
+            connect(connections);
             if (outstanding.size() == 1) {
                 print(measure(connections, plan(fewest, warmup, duration)));
                 return 0;
@@ -157,6 +155,19 @@ public final class BenchCommand extends ClientCommand {
             return 0;
         } finally {
             connections.forEach(ClusterConnection::close);
+        }
+    }
+
+    /** With network threads for each of hundreds of clients, this process would take the CPU from the nodes. */
+    @SuppressWarnings("deprecation") // the pool is for the modules of Concordat
+    private void connect(List<ClusterConnection> connections) {
+        connections.add(target.connect());
+        if (clients > 1) {
+            try (var pool = target.poolLike(connections.get(0))) {
+                while (connections.size() < clients) {
+                    connections.add(pool.connect(target.group()));
+                }
+            }
         }
     }
 
