@@ -75,6 +75,20 @@ class WaitingCallersTest {
     }
 
     @Test
+    void aThreadThatWaitsForALaterFrameFindsTheResultsOfAnEarlierOne() throws Exception {
+        CompletableFuture<Outcome> earlier = submit(session, "earlier");
+        world.settle();
+        Thread callbacks = Thread.currentThread();
+        FutureTask<Boolean> last = caller("last", () -> earlier.isDone() && callbacks.equals(Thread.currentThread()));
+        world.settle();
+        world.nodes.execute(world.nodes.next());
+        world.nodes.execute(world.nodes.next());
+        world.runtime.run(A_MESSAGE);
+
+        assertThat(last.get()).isTrue();
+    }
+
+    @Test
     void aClosedClientRefusesACommandWithoutATimerWhileAThreadBlocks() throws Exception {
         CompletableFuture<String> decoded = new CompletableFuture<>();
         FutureTask<String> blocked = caller("blocked", decoded::join);

@@ -53,7 +53,7 @@ public final class ClusterConnection implements AutoCloseable {
         resources.retain();
     }
 
-    /** Connects with the first request. One thread completes all futures, so callbacks must not block. */
+    /** Connects with the first request. Callbacks share one thread, so they must not block. */
     public static ClusterConnection open(ClusterFile cluster, ClientFile identity, String group) {
         return new ClusterConnection(KnownCluster.of(cluster), ClientIdentity.of(identity), group);
     }

@@ -67,7 +67,7 @@ final class Delivery {
         runs.add(run);
         underWay.incrementAndGet();
         tickLater();
-        run.begin();
+        run.begin(lastUntaken.get() == 0 && runs.stream().allMatch(earlier -> earlier.tasks == 0));
     }
 
     /**
@@ -128,9 +128,13 @@ final class Delivery {
             this.commands = commands;
         }
 
-        /** From the first future without a waiter, a task keeps the order: its caller may wait for a later one. */
-        void begin() {
-            while (!allTaken() && handToWaiter(commands.get(next.get()))) {
+        /**
+         * From the first future without a waiter, tasks keep the order: its caller may wait for a later one.
+         *
+         * @param noTaskAhead whether no earlier frame still has such a future
+         */
+        void begin(boolean noTaskAhead) {
+            while (noTaskAhead && !allTaken() && handToWaiter(commands.get(next.get()))) {
                 next.incrementAndGet();
             }
             if (!allTaken()) {
