@@ -19,10 +19,20 @@ import org.jspecify.annotations.Nullable;
 public class CallFuture<T> extends CompletableFuture<T> {
 
     /** Where the waiting thread gets its task. The futures that are derived from one call share it. */
-    private final AtomicReference<@Nullable CompletableFuture<Runnable>> waiter;
+    private final AtomicReference<@Nullable Offer> waiter;
 
     private volatile @Nullable CompletableFuture<?> source;
-    private volatile boolean awaited;
+
+    /** A thread waits for {@code awaited}, and will run {@code task}. */
+    private record Offer(CallFuture<?> awaited, CompletableFuture<Runnable> task) {
+        boolean accept(Runnable completion) {
+            if (awaited.getNumberOfDependents() > 0) {
+                // Methods that combine futures add a callback without a call of newIncompleteFuture.
+                task.complete(() -> {});
+            }
+            return task.complete(completion);
+        }
+    }
 
     public CallFuture() {
         this.waiter = new AtomicReference<>();
@@ -53,8 +63,8 @@ public class CallFuture<T> extends CompletableFuture<T> {
 
     /** Returns whether a thread that waits for {@code future} will run {@code completion}. */
     public static boolean handToWaiter(CompletableFuture<?> future, Runnable completion) {
-        CompletableFuture<Runnable> task = future instanceof CallFuture<?> call ? call.waiter.get() : null;
-        return task != null && task.complete(completion);
+        Offer offer = future instanceof CallFuture<?> call ? call.waiter.get() : null;
+        return offer != null && offer.accept(completion);
     }
 
     @Override
@@ -100,9 +110,9 @@ public class CallFuture<T> extends CompletableFuture<T> {
         if (isDone() || getNumberOfDependents() > 0 || ForkJoinTask.inForkJoinPool()) {
             return null;
         }
-        awaited = true;
+
         CompletableFuture<Runnable> task = new CompletableFuture<>();
-        if (!waiter.compareAndSet(null, task)) {
+        if (!waiter.compareAndSet(null, new Offer(this, task))) {
             return null;
         }
         if (isDone()) {
@@ -168,7 +178,8 @@ public class CallFuture<T> extends CompletableFuture<T> {
     /** A callback that is added while a thread waits sends that thread back to waiting as usual. */
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        if (awaited) {
+        Offer offer = waiter.get();
+        if (offer != null && offer.awaited.equals(this)) {
             releaseWaiter();
         }
         return super.newIncompleteFuture();

@@ -48,6 +48,16 @@ class CallFutureTest {
     }
 
     @Test
+    void aWaitingThreadIsNotGivenTheCallbacksOfACombinedFuture() throws Exception {
+        FutureTask<String> caller = waiting(decoded::get);
+        CompletableFuture<Integer> callback =
+                CompletableFuture.completedFuture("").thenCombine(decoded, (empty, reply) -> reply.length());
+        assertThat(handOver()).isFalse();
+        call.complete("reply");
+        assertThat(caller.get()).hasSize(callback.get());
+    }
+
+    @Test
     void aCancellationEndsTheWaitAndTheCall() {
         FutureTask<String> caller = waiting(decoded::join);
 
