@@ -3,7 +3,6 @@ package io.concordat.engine;
 import io.concordat.api.Changes;
 import io.concordat.change.internal.RemovedGroup;
 import io.concordat.engine.internal.execution.Thrown;
-import io.concordat.feed.internal.FeedBatch;
 import io.concordat.feed.internal.GapHandling;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.Uninterruptibly;
@@ -330,11 +329,10 @@ public final class ChangeFeed {
                 PackedChanges packed = kept.after(delivered);
                 delivered = packed.index();
                 return () -> {
-                    FeedBatch batch = packed.unpack();
-                    if (batch.withoutCommand()) {
+                    if (packed.withoutCommand()) {
                         call(() -> listener.changedWithoutCommand(packed.index()));
                     }
-                    call(() -> listener.applied(batch.changes()));
+                    call(() -> listener.applied(packed.unpack().changes()));
                 };
             }
         }

@@ -5,15 +5,17 @@ import io.concordat.api.Changes.Change;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.feed.internal.FeedBatch;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of one batch, as they are kept for listeners. Unpacked, each change has five objects, which live just
  * long enough for every young collection to copy them. The JVM would answer those longer pauses with a larger heap.
- * Immutable.
+ * Thread-safe.
  */
 final class PackedChanges {
     /** Of a change, its two {@code Bytes} and the headers of their arrays, with compressed references. */
@@ -36,6 +38,8 @@ final class PackedChanges {
     private final byte[] copied;
 
     private final List<Bytes> shared;
+
+    private @Nullable WeakReference<Changes> inUse;
 
     PackedChanges(Changes batch, boolean withoutCommand) {
         this.index = batch.index();
@@ -69,20 +73,33 @@ final class PackedChanges {
         return index;
     }
 
+    boolean withoutCommand() {
+        return withoutCommand;
+    }
+
     /** About the heap that the changes take when they are unpacked. Small ones take less while they are packed. */
     long weight() {
         return weight;
     }
 
-    /** Each change gets arrays of its own, so a listener that keeps one does not keep the batch. */
-    FeedBatch unpack() {
+    /** Callers share one copy for as long as any of them holds it, so the heap does not grow with the listeners. */
+    synchronized FeedBatch unpack() {
+        Changes changes = inUse == null ? null : inUse.get();
+        if (changes == null) {
+            changes = decode();
+            inUse = new WeakReference<>(changes);
+        }
+        return new FeedBatch(changes, withoutCommand);
+    }
+
+    private Changes decode() {
         ByteBuffer in = ByteBuffer.wrap(copied);
         Iterator<Bytes> others = shared.iterator();
         List<Change> changes = new ArrayList<>();
         while (in.hasRemaining()) {
             changes.add(new Change(next(in, others), next(in, others)));
         }
-        return new FeedBatch(new Changes(index, clusterNanos, changes), withoutCommand);
+        return new Changes(index, clusterNanos, changes);
     }
 
     private static Bytes next(ByteBuffer in, Iterator<Bytes> others) {
@@ -90,6 +107,7 @@ final class PackedChanges {
         if (length == LARGE) {
             return others.next();
         }
+        // Not a slice, or a listener that keeps one change would keep the batch.
         byte[] value = new byte[length];
         in.get(value);
         return Bytes.wrap(value);

@@ -26,6 +26,14 @@ class PackedChangesTest {
     }
 
     @Test
+    void listenersShareTheUnpackedChanges() {
+        PackedChanges packed = new PackedChanges(new Changes(1, 0, List.of(new Change(bytes(5), bytes(5)))), false);
+        Changes ofOne = packed.unpack().changes();
+
+        assertThat(packed.unpack().changes()).isSameAs(ofOne);
+    }
+
+    @Test
     void aLargeReplyIsNotCopied() {
         Bytes stored = bytes(1 << 20);
 
