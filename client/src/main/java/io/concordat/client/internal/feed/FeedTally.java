@@ -60,6 +60,7 @@ final class FeedTally {
 
     private long patientUntil = NEVER;
     private long lastGapAt = NEVER;
+    private long waitedInVainAt = NEVER;
     private long doubtedThrough = NEVER;
 
     FeedTally(long afterIndex) {
@@ -260,17 +261,24 @@ final class FeedTally {
             long executed = vouchedEnd(List.copyOf(answers().values()), report -> report.executed);
             return skipThrough(Math.max(position.index(), executed), now);
         }
-        if (voters - lacking.size() >= vouchers()) {
+        // During each wait for a dead voter, a busy group would drop the changes with which the listener continues.
+        boolean restIsSilent = lacking.size() >= quorum && isRecent(waitedInVainAt, now);
+        if (voters - lacking.size() >= vouchers() && !restIsSilent) {
             patientUntil = patientUntil == NEVER ? now + PATIENCE_NANOS : patientUntil;
             if (now < patientUntil) {
                 return OptionalLong.empty();
             }
+            waitedInVainAt = now;
         }
         // Under load the oldest changes are dropped again before the next question arrives.
-        boolean repeated = lastGapAt != NEVER && now - lastGapAt < REPEATED_GAP_NANOS;
+        boolean repeated = isRecent(lastGapAt, now);
         return skipThrough(
                 vouchedEnd(lacking, report -> repeated ? Math.max(report.dropped, report.executed) : report.dropped),
                 now);
+    }
+
+    private static boolean isRecent(long at, long now) {
+        return at != NEVER && now - at < REPEATED_GAP_NANOS;
     }
 
     /**

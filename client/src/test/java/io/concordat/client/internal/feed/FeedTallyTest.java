@@ -258,6 +258,18 @@ class FeedTallyTest {
     }
 
     @Test
+    void aDeadVoterDelaysOnlyTheFirstOfSeveralGaps() {
+        tally.follow(3, 0);
+        List.of(1, 2).forEach(node -> lacks(node, 9, 20));
+        assertThat(taken()).isEmpty();
+        now = tally.patienceEndsAt(now);
+        assertThat(taken()).containsExactly("gap 9");
+
+        List.of(1, 2).forEach(node -> lacks(node, 90, 100));
+        assertThat(taken()).containsExactly("gap 100");
+    }
+
+    @Test
     void twoVotersThatDifferCauseAGapIfTheThirdDoesNotDecide() {
         tally.follow(3, 0);
         sends(1, 4);
