@@ -154,7 +154,7 @@ final class Acquisition {
             return;
         }
         Futures.whenDone(result, () -> {
-            if (!event.isDone()) {
+            if (event.cancel(false)) {
                 withdraw(ticket);
             }
         });
@@ -163,14 +163,11 @@ final class Acquisition {
         }
     }
 
-    /** If the lock was granted meanwhile, its event still arrives and releases it. */
+    /** Also undoes a grant whose event is still on its way, which the owner's next request would otherwise meet. */
     private void withdraw(long ticket) {
-        CompletableFuture<?> unused = session.send(new LockCommand.Cancel(request.key(), ticket), Durations.LONGEST)
-                .thenAccept(reply -> {
-                    if (reply instanceof LockReply.Released) {
-                        session.awaitNoMore(ticket);
-                    }
-                });
+        Futures.whenDone(
+                session.send(new LockCommand.Abandon(request.key(), owner, number), Durations.LONGEST),
+                () -> session.awaitNoMore(ticket));
     }
 
     private void received(LockEvent event, long queuedSince) {
@@ -197,19 +194,21 @@ final class Acquisition {
     /** The grant may be old, so that little of the lease is left. A renewal makes it certain. */
     private void confirm(long fence, int holds, int retries) {
         long sent = session.now();
-        CompletableFuture<?> unused = session.send(new LockCommand.Renew(request.key(), owner, fence, 0), restOfWait())
-                .whenComplete((reply, failure) -> {
-                    boolean slow = session.now() - sent
-                            > session.options().renewalPeriod().toNanos();
-                    if (!(reply instanceof LockReply.Held held)) {
-                        notConfirmed(fence, failure);
-                    } else if (slow && retries > 0 && wait == LockCommand.FOR_EVER && !result.isDone()) {
-                        // The lease counts from the sending, so a renewal that has waited for a leader proves little.
-                        confirm(fence, holds, retries - 1);
-                    } else {
-                        take(fence, holds, session.safe(held.deadline()));
-                    }
-                });
+        CompletableFuture<LockReply> renewal =
+                session.send(new LockCommand.Renew(request.key(), owner, fence, 0), restOfWait());
+        CompletableFuture<?> unused = renewal.whenComplete((reply, failure) -> {
+            boolean slow =
+                    session.now() - sent > session.options().renewalPeriod().toNanos();
+            if (!(reply instanceof LockReply.Held held)) {
+                notConfirmed(fence, failure);
+            } else if (slow && retries > 0 && wait == LockCommand.FOR_EVER && !result.isDone()) {
+                // The lease counts from the sending, so a renewal that has waited for a leader proves little.
+                confirm(fence, holds, retries - 1);
+            } else {
+                take(fence, holds, session.safe(held.deadline()));
+            }
+        });
+        Futures.whenDone(result, () -> renewal.cancel(false));
     }
 
     private void notConfirmed(long fence, @Nullable Throwable failure) {
