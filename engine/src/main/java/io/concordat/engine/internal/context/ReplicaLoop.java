@@ -59,11 +59,12 @@ public abstract class ReplicaLoop {
 
     /**
      * As above, for a request. The work begins when the I/O thread has posted all requests that arrived with this one,
-     * so that they share a batch or a round of reads. It does not wait for any that have yet to arrive.
+     * so that they share a batch or a round of reads. It does not wait for any that have yet to arrive, and is paid
+     * from {@code time}.
      */
-    public final void postFrom(ClientConnection client, Runnable input, Runnable afterStop) {
+    public final void postFrom(ClientConnection client, InlineTime time, Runnable input, Runnable afterStop) {
         offer(input, afterStop);
-        client.afterReading(this::drainHere);
+        client.afterReading(() -> time.run(this::drainHere));
     }
 
     private void offer(Runnable input, Runnable afterStop) {

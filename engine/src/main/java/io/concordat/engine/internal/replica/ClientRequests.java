@@ -90,7 +90,7 @@ final class ClientRequests implements Admission.Owner {
     }
 
     private void onLoop(Arrival arrival, Consumer<Arrival> handler) {
-        replica.postFrom(arrival.from(), () -> handler.accept(arrival), () -> {
+        replica.postFrom(arrival.from(), context.parts().node.inlineTime(), () -> handler.accept(arrival), () -> {
             arrival.taken().run();
             if (left) {
                 arrival.from().send(context.frames().refused(arrival.bundle(), CHANGING));
@@ -108,7 +108,8 @@ final class ClientRequests implements Admission.Owner {
 
     @Override
     public void query(PendingReads.Read query) {
-        replica.postFrom(query.from(), () -> to.reads.add(query), () -> refuseIfLeft(query));
+        replica.postFrom(
+                query.from(), context.parts().node.inlineTime(), () -> to.reads.add(query), () -> refuseIfLeft(query));
     }
 
     /** A linearizable answer covers every position that the group has reached, and its wait has a limit. */
