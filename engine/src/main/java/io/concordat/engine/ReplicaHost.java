@@ -208,7 +208,7 @@ public final class ReplicaHost implements AutoCloseable {
                             ? RemovedGroup.refusal("")
                             : LocalReads.notReady("this member has not started the group yet"));
         }
-        return hosted.parts.localReads.query(query, position, timeoutNanos, callbacks);
+        return hosted.queryStale(query, position, timeoutNanos, callbacks);
     }
 
     /** As {@link io.concordat.api.Node#transferLeadership}. */

@@ -78,6 +78,11 @@ final class FollowerProgress {
     /** The read from disk that will supply the next entries; 0 for none. */
     private long readToken;
 
+    /** The commit index of the last heartbeat. */
+    private long announcedCommit;
+    /** The newest index that the follower was given for its reads. */
+    private long readIndex;
+
     // What was last seen of the follower. These facts are independent of the state and of each other.
     private long lastContact;
     private boolean connected = true;
@@ -355,5 +360,18 @@ final class FollowerProgress {
         } else {
             Invariant.check(inFlight.isEmpty(), "entries are in flight before the match is known");
         }
+    }
+
+    void announced(long commit) {
+        announcedCommit = commit;
+    }
+
+    void readsAt(long index) {
+        readIndex = index;
+    }
+
+    /** Whether the follower has the entries for its reads, and may not know that they are committed. */
+    boolean readsAwaitCommit() {
+        return announcedCommit < readIndex && readIndex <= match;
     }
 }

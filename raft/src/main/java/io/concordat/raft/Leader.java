@@ -373,6 +373,7 @@ final class Leader implements RoleState {
         heartbeatAt = core.now() + core.config.heartbeatNanos();
         followers.forEach((node, progress) -> {
             long commit = Math.min(core.log.commit(), progress.match());
+            progress.announced(commit);
             Heartbeat beat = new Heartbeat(core.term(), commit, reads.round(), progress.acknowledged());
             core.out.send(node, commit < core.log.commit() ? new HealthReport.Behind(beat, core.log.commit()) : beat);
         });
@@ -386,6 +387,7 @@ final class Leader implements RoleState {
             core.leader.accept(sender, true, core.term(), core.now()); // reports and refuses a second leader
         } else if (progress != null && message instanceof AppendReply reply && reply.session() == progress.session()) {
             replied(sender, progress, reply);
+            announceCommitForReads(progress);
         } else if (progress != null && message instanceof HeartbeatReply reply) {
             progress.answeredHeartbeat(reply.full(), core.now());
             reads.confirm(sender, reply.round());
@@ -506,6 +508,18 @@ final class Leader implements RoleState {
             core.out.add(new Effect.ServeRead(question.id(), read.index()));
         } else {
             core.out.send(question.asker(), new ReadIndexReply(core.term(), read.index(), question.id(), true));
+            FollowerProgress asker = followers.get(question.asker());
+            if (asker != null) {
+                asker.readsAt(read.index());
+                announceCommitForReads(asker);
+            }
+        }
+    }
+
+    /** A lease sends no heartbeat, and that of a round tells a follower only as much as it has acknowledged. */
+    private void announceCommitForReads(FollowerProgress progress) {
+        if (progress.readsAwaitCommit()) {
+            announceCommit();
         }
     }
 

@@ -211,7 +211,7 @@ public final class LocalReads {
             return "this member did not get the state of its group in time";
         }
         return index >= read.position
-                ? "the state machine of this member did not answer in time"
+                ? "the state machine of this member did not answer in time; it is slow, or busy catching up"
                 : "this member did not reach position " + read.position + " in time, only " + index
                         + "; it is behind, or the position belongs to another group";
     }

@@ -1,6 +1,8 @@
 package io.concordat.engine.internal.group;
 
 import io.concordat.api.Condition;
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
@@ -41,6 +43,7 @@ import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -325,6 +328,14 @@ public final class GroupHost {
     /** The listeners get nanoseconds: of each request from admission to execution, and of executing each batch. */
     public void onLatency(LongConsumer requests, LongConsumer batches) {
         parts.counters.listen(requests, batches);
+    }
+
+    public CompletableFuture<Outcome> queryStale(Bytes query, long position, long timeoutNanos, Executor callbacks) {
+        CompletableFuture<Outcome> read = parts.localReads.query(query, position, timeoutNanos, callbacks);
+        if (!read.isDone() && started) {
+            current.ifPresent(now -> now.awaits(position));
+        }
+        return read;
     }
 
     /** Free space has fallen below the reserve, or there is room again. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Queries that wait for the protocol to name the index at which they may be answered (Raft thesis, section 6.4). All
- * queries that wait when a round begins share it, and so do the questions of learners for that index.
+ * queries that wait when a round begins share it, and so do the questions of members for that index.
  * Confined to the loop.
  */
 public final class PendingReads {
@@ -27,7 +27,7 @@ public final class PendingReads {
     private final TreeMap<Long, Round> rounds = new TreeMap<>();
     private List<Read> queue = new ArrayList<>();
 
-    /** By learner. Each has one question at most, because the answer to its newest one serves the others too. */
+    /** By member. Each has one question at most, because the answer to its newest one serves the others too. */
     private final TreeMap<Integer, LongConsumer> questions = new TreeMap<>();
 
     private long lastRound;
@@ -58,8 +58,8 @@ public final class PendingReads {
     }
 
     /** {@code answer} gets the index, unless the round is refused. */
-    public void addQuestion(int learner, LongConsumer answer) {
-        questions.put(learner, answer);
+    public void addQuestion(int member, LongConsumer answer) {
+        questions.put(member, answer);
     }
 
     private boolean noneWaits() {

@@ -316,6 +316,18 @@ public final class Replica extends ReplicaLoop {
         });
     }
 
+    /**
+     * A stale read waits for {@code position}. An idle Raft leader announces a commit only with its next heartbeat,
+     * unless a member asks it for a read index. Any thread.
+     */
+    public void awaits(long position) {
+        if (position > applier.applied()
+                && !context.everyMember()
+                && !role.role().leads()) {
+            post(() -> reads.addQuestion(context.setup().self(), index -> {}));
+        }
+    }
+
     /** See {@link StateExchange#snapshotFor}. */
     public void snapshotFor(int member) {
         exchange.snapshotFor(member);
