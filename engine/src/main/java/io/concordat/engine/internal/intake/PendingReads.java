@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class PendingReads {
     /** Open at a time; more would only make each round smaller. */
     private static final int ROUNDS = 2;
+    /** If the protocol merges them. Further queries wait here, where they can expire. */
+    private static final int MERGED_ROUNDS = 64;
 
     private final ClientFrames frames;
     private final Backpressure backpressure;
@@ -70,11 +72,11 @@ public final class PendingReads {
      * Begins a round for all waiting queries and returns its number; null when none waits or enough rounds are open.
      * Queries that waited too long are refused.
      *
-     * @param inTurn whether the protocol confirms one round after the other, as a Raft leader does. A second round
-     *     would then begin no sooner, but would exclude the queries that arrive until it does
+     * @param merged whether the protocol confirms all waiting rounds with the same messages, as a Raft leader does.
+     *     A query that is held back here would only miss those
      */
-    public @Nullable Long nextRound(long now, boolean inTurn) {
-        if (noneWaits() || rounds.size() >= (inTurn ? 1 : ROUNDS)) {
+    public @Nullable Long nextRound(long now, boolean merged) {
+        if (noneWaits() || rounds.size() >= (merged ? MERGED_ROUNDS : ROUNDS)) {
             return null;
         }
         expire(now);

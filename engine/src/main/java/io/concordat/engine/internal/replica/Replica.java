@@ -468,11 +468,11 @@ public final class Replica extends ReplicaLoop {
         placement.afterInputs();
         leaderWork.afterInputs(role.term());
         batcher.next(now);
-        boolean inTurn = role.role().leads() && !context.everyMember();
-        Long round = reads.nextRound(now, inTurn);
+        boolean merged = role.role().leads() && !context.everyMember();
+        Long round = reads.nextRound(now, merged);
         while (round != null) {
             step(new Event.ReadRequested(round));
-            round = reads.nextRound(now, inTurn);
+            round = reads.nextRound(now, merged);
         }
         ticker.check();
     }

@@ -45,7 +45,7 @@ class ArrivingTogetherTest {
     }
 
     @Test
-    void queriesShareARoundAndAllThatMissItShareTheNext() {
+    void queriesShareARoundAndLaterOnesReachTheLeadersProtocolAtOnce() {
         leader.query(one, 1, "?");
         leader.query(one, 2, "?");
         finishReading();
@@ -54,9 +54,10 @@ class ArrivingTogetherTest {
             finishReading();
         }
 
+        assertThat(leader.main().events(Event.ReadRequested.class)).hasSize(4);
         leader.emit(leader.main(), new Effect.ServeRead(1, 0));
         assertThat(one.answers()).extracting(ClientWire.QueryReply::getId).containsExactly(1L, 2L);
-        leader.emit(leader.main(), new Effect.ServeRead(2, 0));
+        leader.emit(leader.main(), new Effect.ServeRead(2, 0), new Effect.ServeRead(3, 0), new Effect.ServeRead(4, 0));
         assertThat(one.answers()).extracting(ClientWire.QueryReply::getId).containsExactly(1L, 2L, 3L, 4L, 5L);
     }
 

@@ -163,14 +163,13 @@ class ClientTrafficTest extends ClientTraffic {
         lead();
         node.query(client, 1, "?");
         node.query(client, 2, "?");
-        assertThat(node.main().events(Event.ReadRequested.class)).containsExactly(new Event.ReadRequested(1));
+        assertThat(node.main().events(Event.ReadRequested.class))
+                .containsExactly(new Event.ReadRequested(1), new Event.ReadRequested(2));
         node.query(client, 3, "?");
         assertThat(client.answers()).hasSize(1);
         assertThat(client.answers().get(0).getError()).as("only two may wait").isEqualTo("BUSY");
 
         node.emit(node.main(), new Effect.ServeRead(1, 1));
-        assertThat(node.main().events(Event.ReadRequested.class))
-                .containsExactly(new Event.ReadRequested(1), new Event.ReadRequested(2));
         assertThat(client.answers()).as("index 1 is not executed yet").hasSize(1);
         commit();
         assertThat(client.answers()).hasSize(2);
@@ -190,8 +189,7 @@ class ClientTrafficTest extends ClientTraffic {
         commit();
         node.query(client, 1, "explode");
         node.query(client, 2, "?");
-        node.emit(node.main(), new Effect.ServeRead(1, 1));
-        node.emit(node.main(), new Effect.ServeRead(2, 1));
+        node.emit(node.main(), new Effect.ServeRead(1, 1), new Effect.ServeRead(2, 1));
         assertThat(client.answers().get(0).getError()).isEqualTo("INTERNAL");
         assertThat(client.frames(Frame.Kind.QUERY_REPLY).get(1).joinedPayload().toUtf8())
                 .isEqualTo("0 at 1");
