@@ -147,19 +147,25 @@ final class Acquisition {
 
     private void queued(long ticket, long since) {
         CompletableFuture<LockEvent> event = new CompletableFuture<>();
-        CompletableFuture<?> unused = event.thenAccept(ended -> received(ended, since));
+        CompletableFuture<?> handled = event.thenAccept(ended -> received(ended, since));
         LockEvent early = session.await(ticket, event::complete);
         if (early != null) {
             event.complete(early);
             return;
         }
-        Futures.whenDone(result, () -> {
+        Runnable leave = () -> {
             if (event.cancel(false)) {
                 withdraw(ticket);
             }
-        });
+        };
+        Futures.whenDone(result, leave);
         if (wait > 0) {
-            Futures.whenDone(result, session.after(left(wait), this::busy)::cancel);
+            Runnable timeOut = () -> {
+                leave.run();
+                // A grant that another thread is handling wins. Its release would follow the caller's next request.
+                Futures.whenDone(handled, this::busy);
+            };
+            Futures.whenDone(result, session.after(left(wait), timeOut)::cancel);
         }
     }
 
