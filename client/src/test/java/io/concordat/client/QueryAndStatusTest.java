@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queries and status requests change nothing, so they are repeated until they are answered. */
 class QueryAndStatusTest {
@@ -68,9 +70,35 @@ class QueryAndStatusTest {
         assertThat(answer).isCompletedWithValue(ClientFixture.reply("42"));
     }
 
-    @Test
-    void aBurstOfQueriesNeverOverfillsItsConnection() throws Exception {
-        List<CompletableFuture<Outcome>> answers = burst();
+    @ParameterizedTest
+    @ValueSource(strings = {"down", "silent", "NOT_READY", "BUSY"})
+    void theLeaderAnswersWhatAFollowerCannot(String trouble) throws Exception {
+        CompletableFuture<Outcome> unused = world.client.query(Bytes.utf8("q"), ClientFixture.LONG);
+        world.settle();
+        FakeNodes.Arrived atLeader = nodes.next();
+        say(atLeader, "", 0, "41");
+        int follower = atLeader.node() % 3 + 1;
+
+        CompletableFuture<Outcome> answer = world.client.query(Bytes.utf8("q"), follower, ClientFixture.LONG);
+        world.settle();
+        FakeNodes.Arrived first = nodes.next();
+        assertThat(first.node()).isEqualTo(follower);
+        switch (trouble) {
+            case "down" -> nodes.crash(follower);
+            case "silent" -> world.runtime.run(ClientFixture.LONG.dividedBy(2));
+            default -> say(first, trouble, 0, "");
+        }
+        world.settle();
+        assertThat(nodes.arrived).extracting(FakeNodes.Arrived::node).containsExactly(atLeader.node());
+        say(nodes.next(), "", 0, "42");
+        world.settle();
+        assertThat(answer).isCompletedWithValue(ClientFixture.reply("42"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void aBurstOfQueriesNeverOverfillsItsConnection(int node) throws Exception {
+        List<CompletableFuture<Outcome>> answers = burst(node);
         while (!nodes.arrived.isEmpty()) {
             assertThat(nodes.arrived.stream()
                             .mapToInt(each -> each.frame().length())
@@ -84,16 +112,17 @@ class QueryAndStatusTest {
 
     @Test
     void cancelledQueriesMakeRoomForOthers() {
-        List<CompletableFuture<Outcome>> answers = burst();
+        List<CompletableFuture<Outcome>> answers = burst(0);
         answers.subList(0, nodes.arrived.size()).forEach(answer -> answer.cancel(false));
         nodes.arrived.clear();
         world.settle();
         assertThat(nodes.arrived).isNotEmpty();
     }
 
-    private List<CompletableFuture<Outcome>> burst() {
+    private List<CompletableFuture<Outcome>> burst(int node) {
         Bytes query = Bytes.wrap(new byte[200_000]);
-        List<CompletableFuture<Outcome>> answers = Stream.generate(() -> world.client.query(query, ClientFixture.LONG))
+        List<CompletableFuture<Outcome>> answers = Stream.generate(
+                        () -> world.client.query(query, node, ClientFixture.LONG))
                 .limit(100)
                 .toList();
         world.settle();

@@ -12,6 +12,8 @@ public interface Group {
     /**
      * Replicates a command and executes it exactly once. Finds the leader by itself. Completes within the timeout of
      * the node or client, by default 10 seconds.
+     *
+     * <p>The commands of one thread are executed in the order of submission, even if they continue in a new session.
      */
     CompletableFuture<Outcome> submit(Bytes command);
 
@@ -24,10 +26,11 @@ public interface Group {
 
     /**
      * The same group, with queries answered by {@code node}, which stay linearizable. With 0 the leader answers, or the
-     * program's own member if that is a learner.
+     * program's own member if that is a learner. The group answers instead if {@code node} is down or refuses, or has
+     * been silent for half of the call's time.
      *
      * <p>A learner serves as a read replica, under both protocols. It also feeds {@link #listen}, and answers a remote
-     * client's {@link #queryStale}. The voters answer the queries that it cannot. Under PBFT the caller trusts that one
+     * client's {@link #queryStale}. Under PBFT the caller trusts that one
      * learner, while naming a voter has no effect.
      *
      * @throws IllegalArgumentException if there is no such member. The client first asks the cluster, which blocks
@@ -67,9 +70,9 @@ public interface Group {
     }
 
     /**
-     * Reads the state of the program's own member, without a message and without a quorum. The answer may be stale by
-     * any amount, but it comes from the state after a whole batch at {@code position} or later. If the member is idle,
-     * the query runs on the caller's thread before this returns.
+     * Reads the state of the program's own member, without a quorum. It sends no message if the member has reached
+     * {@code position}. The answer may be stale by any amount, but it comes from the state after a whole batch at that
+     * position or later. If the member is idle, the query runs on the caller's thread before this returns.
      *
      * <p>It is refused with {@code NOT_READY} if the member does not reach the position within the timeout, has
      * stopped or was removed, or has found that its state differs from that of others.

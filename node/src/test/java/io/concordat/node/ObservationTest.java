@@ -62,10 +62,9 @@ class ObservationTest {
             assertThat(waiting.body()).contains("group ledger").contains("no leader");
             try (Node second = member(home, 2)) {
                 first.group("ledger").submit(Bytes.utf8("x")).get(20, SECONDS).orThrow();
-                // Node 1 may be a follower. It answers a read only after it has executed the command.
+                // Node 1 may be a follower. It answers this read only after it has executed the command.
                 first.group("ledger")
-                        .readingAt(1)
-                        .query(Bytes.utf8("last"))
+                        .queryStale(Bytes.utf8("last"), first.group("ledger").position())
                         .get(20, SECONDS)
                         .orThrow();
                 second.group("main").readingAt(1).query(Bytes.EMPTY).get(20, SECONDS);

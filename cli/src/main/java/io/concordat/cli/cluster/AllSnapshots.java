@@ -30,7 +30,7 @@ final class AllSnapshots {
     /** Returns the index of each node's snapshot. */
     static Map<Integer, Long> save(ClusterConnection connection, Duration timeout) {
         ClusterClient client = connection.client();
-        client.nodes().forEach(node -> awaitCaughtUp(client, node, timeout));
+        awaitRead(client, timeout);
         int matching = Protocols.named(connection.present().protocol())
                 .replies()
                 .matchingReplies(client.nodes().size());
@@ -43,10 +43,10 @@ final class AllSnapshots {
         return saved;
     }
 
-    /** A Raft follower executes a query, even one that fails, only after all acknowledged commands. */
-    private static void awaitCaughtUp(ClusterClient client, int node, Duration timeout) {
-        Outcome read = ClientOptions.awaitRead(client.query(Services.prefix("health"), node, timeout), timeout);
-        String failure = "node " + node + " has not caught up with a leader, so no snapshot was written: ";
+    /** A member executes a query, even one that fails, only after all acknowledged commands. */
+    private static void awaitRead(ClusterClient client, Duration timeout) {
+        Outcome read = ClientOptions.awaitRead(client.query(Services.prefix("health"), timeout), timeout);
+        String failure = "no leader has answered, so no snapshot was written: ";
         if (read instanceof Outcome.Refused refused && !EXECUTED.contains(refused.code())) {
             CommandFailed cause = CommandFailed.of(refused.code(), refused.message());
             throw cause.exit() == ErrorCode.WRONG_IDENTITY.exit()
@@ -58,7 +58,7 @@ final class AllSnapshots {
         }
     }
 
-    /** Under PBFT a query ends with the first {@code matching} answers. The others must reach the index of those. */
+    /** A query ends with the first {@code matching} answers. The others must reach the index of those. */
     private static void awaitLagging(ClusterClient client, int matching, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         ClusterStatus status = ClusterStatus.withoutHashes(client, timeout);

@@ -174,7 +174,7 @@ public final class ClientCore {
     public CompletableFuture<Outcome> queryStale(Bytes query, long position, int node, Duration timeout) {
         long by = context.deadline(timeout);
         return isLearner(node)
-                ? queryAtLearner(
+                ? queryAtReplica(
                         query,
                         node,
                         by,
@@ -182,18 +182,32 @@ public final class ClientCore {
                 : query(query, node, timeout);
     }
 
-    private CompletableFuture<Outcome> queryAtLearner(
+    private CompletableFuture<Outcome> queryAtReplica(
             Bytes query, int node, long by, IdempotentRequests.FrameFactory question) {
         CompletableFuture<Answer> answer = new CallFuture<>();
         CompletableFuture<Outcome> outcome = outcome(answer);
-        Runnable atVoters = () -> reads.ask(query, readAt(0, query, by), answer);
-        context.loop.executeHereWhenIdle(() -> replicas.ask(node, question, by, answer, atVoters));
+        Runnable atVoters = () -> reads.ask(query, read(query, by), answer);
+        context.loop.executeHereWhenIdle(() -> {
+            // The epoch may have changed since the caller's thread has looked.
+            if (answersAlone(node)) {
+                replicas.ask(node, question, by, answer, atVoters);
+            } else {
+                atVoters.run();
+            }
+        });
         return outcome;
     }
 
-    private IdempotentRequests.Request readAt(int node, Bytes query, long by) {
+    /** Whether a reader that names {@code node} takes its answer: that of a learner, or of any Raft member. */
+    private boolean answersAlone(int node) {
+        ClientSetup setup = context.setup;
+        return isLearner(node)
+                || (!setup.replies().everyMember() && setup.nodes().contains(node));
+    }
+
+    private IdempotentRequests.Request read(Bytes query, long by) {
         return new IdempotentRequests.Request(
-                node, by, id -> router.routing().query(id, query, node, context.timeoutMillis(by)), false);
+                0, by, id -> router.routing().query(id, query, context.timeoutMillis(by)), false);
     }
 
     public CompletableFuture<Outcome> query(Bytes query, int node, Duration timeout) {
@@ -220,8 +234,8 @@ public final class ClientCore {
                     "a query of " + query.length() + " bytes is too long; limits.bundle-bytes is "
                             + context.setup.limits().bundleBytes()));
         }
-        if (isLearner(node)) {
-            return queryAtLearner(
+        if (answersAlone(node)) {
+            return queryAtReplica(
                     query,
                     node,
                     by,
@@ -229,7 +243,7 @@ public final class ClientCore {
         }
         CompletableFuture<Answer> answer = new CallFuture<>();
         CompletableFuture<Outcome> outcome = outcome(answer);
-        context.loop.executeHereWhenIdle(() -> reads.ask(query, readAt(node, query, by), answer));
+        context.loop.executeHereWhenIdle(() -> reads.ask(query, read(query, by), answer));
         return outcome;
     }
 

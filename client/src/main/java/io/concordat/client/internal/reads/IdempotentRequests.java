@@ -47,7 +47,7 @@ public final class IdempotentRequests {
     private static final class Call {
         final Request request;
         final CompletableFuture<Answer> future;
-        int node;
+        final int node;
         Frame frame;
 
         @Nullable
@@ -92,7 +92,6 @@ public final class IdempotentRequests {
     public void ask(Request request, CompletableFuture<Answer> result) {
         long id = nextId();
         Call call = new Call(request, request.question.frame(id), result);
-        route(call);
         if (context.isRemoved()) {
             fail(call, RemovedGroup.CODE, RemovedGroup.message(context.groupName));
         } else if (context.isClosed()) {
@@ -147,23 +146,14 @@ public final class IdempotentRequests {
                         + context.setup.limits().clientFrameBytes());
     }
 
-    /** A read goes to the leader if its node cannot answer it in this epoch. */
-    private void route(Call call) {
-        boolean read = call.frame.kind() == Frame.Kind.QUERY && !call.request.own;
-        if (read ? !context.setup.nodes().contains(call.node) : call.frame.kind() == Frame.Kind.BUNDLE) {
-            call.node = 0;
-        }
-    }
-
     /** The next {@link #pump} sends again what the group has to answer, in the form that its protocol needs. */
     public void epochBegan() {
         for (Map.Entry<Long, Call> each : List.copyOf(new TreeMap<>(calls).entrySet())) {
             Call call = each.getValue();
-            if (call.node == 0 || call.frame.kind() == Frame.Kind.QUERY) {
+            if (call.node == 0) {
                 call.frame = call.request.question.frame(each.getKey());
                 call.asked = null;
                 call.pausedUntil = Long.MIN_VALUE;
-                route(call);
                 if (isTooLong(call)) {
                     calls.remove(each.getKey());
                     failTooLong(call);
@@ -205,7 +195,7 @@ public final class IdempotentRequests {
     }
 
     private static boolean isRead(Call call) {
-        return (call.frame.kind() == Frame.Kind.BUNDLE || call.frame.kind() == Frame.Kind.QUERY) && !call.request.own;
+        return call.frame.kind() == Frame.Kind.QUERY || (call.frame.kind() == Frame.Kind.BUNDLE && !call.request.own);
     }
 
     private ReadWindow window(Call call) {

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The first attempt of a read at a learner, whose answer alone is the result. If the learner refuses or is silent, the
- * read is passed on to the voters, who also report all failures. Confined to the client's loop.
+ * The first attempt of a read at a learner or a Raft follower, whose answer alone is the result. If that node refuses
+ * or is silent, the read is passed on to the group, which also reports all failures. Confined to the client's loop.
  */
 public final class ReplicaReads {
     private final ClientContext context;
@@ -21,7 +21,7 @@ public final class ReplicaReads {
     private final IdempotentRequests requests;
     private final Map<Long, CompletableFuture<Answer>> attempts = new TreeMap<>();
 
-    /** The learners that were unreachable or silent, and when to try them again. */
+    /** The nodes that were unreachable or silent, and when to try them again. */
     private final Map<Integer, Long> avoidedUntil = new TreeMap<>();
 
     public ReplicaReads(ClientContext context, NodeConnections connections, IdempotentRequests requests) {
@@ -31,9 +31,8 @@ public final class ReplicaReads {
     }
 
     /** Completes {@code result}, or runs {@code otherwise}. */
-    public void ask(
-            int learner, FrameFactory query, long deadline, CompletableFuture<Answer> result, Runnable otherwise) {
-        if (context.isClosed() || requests.isFull() || isAvoided(learner)) {
+    public void ask(int node, FrameFactory query, long deadline, CompletableFuture<Answer> result, Runnable otherwise) {
+        if (context.isClosed() || requests.isFull() || isAvoided(node)) {
             otherwise.run();
             return;
         }
@@ -47,7 +46,7 @@ public final class ReplicaReads {
                 context.deliver(result, () -> result.complete(served));
             } else if (!result.isDone()) {
                 if (failure != null && !attempt.isCancelled()) {
-                    avoid(learner);
+                    avoid(node);
                 }
                 otherwise.run();
             }
@@ -57,29 +56,29 @@ public final class ReplicaReads {
                 context.loop.execute(() -> attempt.cancel(false));
             }
         });
-        // Half of the caller's time is left for the voters.
+        // Half of the caller's time is left for the group.
         long now = context.now();
-        requests.ask(new Request(learner, now + (deadline - now) / 2, query, true), attempt);
+        requests.ask(new Request(node, now + (deadline - now) / 2, query, true), attempt);
     }
 
     /** After a failure, reads do not wait for the next connection: the host may be gone. */
-    private boolean isAvoided(int learner) {
-        Long until = avoidedUntil.get(learner);
+    private boolean isAvoided(int node) {
+        Long until = avoidedUntil.get(node);
         if (until != null && until <= context.now()) {
-            if (connections.to(learner) == null) {
-                avoid(learner);
+            if (connections.to(node) == null) {
+                avoid(node);
             } else {
-                avoidedUntil.remove(learner);
+                avoidedUntil.remove(node);
             }
         }
-        return avoidedUntil.containsKey(learner);
+        return avoidedUntil.containsKey(node);
     }
 
-    private void avoid(int learner) {
-        avoidedUntil.put(learner, context.now() + context.setup.timeouts().busyBackoff());
+    private void avoid(int node) {
+        avoidedUntil.put(node, context.now() + context.setup.timeouts().busyBackoff());
     }
 
-    /** The epoch has ended, and a learner may have become a voter, whose answer alone does not count. */
+    /** The epoch has ended, and a node may have become a PBFT voter, whose answer alone does not count. */
     public void passAllOn() {
         List.copyOf(attempts.values()).forEach(attempt -> attempt.cancel(false));
     }

@@ -51,8 +51,8 @@ final class LeaderRouting implements Routing {
     }
 
     @Override
-    public Frame query(long id, Bytes query, int node, int timeoutMillis) {
-        return Messages.query(context.setup.group(), id, query, timeoutMillis, node != 0);
+    public Frame query(long id, Bytes query, int timeoutMillis) {
+        return Messages.query(context.setup.group(), id, query, timeoutMillis, false);
     }
 
     @Override

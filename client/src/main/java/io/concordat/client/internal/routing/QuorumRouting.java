@@ -96,7 +96,7 @@ final class QuorumRouting implements Routing {
     public void sentEvents(int node) {}
 
     @Override
-    public Frame query(long id, Bytes query, int node, int timeoutMillis) {
+    public Frame query(long id, Bytes query, int timeoutMillis) {
         return Messages.ordered(context, id, query, timeoutMillis);
     }
 

@@ -29,8 +29,8 @@ public interface Routing {
     /** {@code node} has sent events of sessions in this epoch. */
     void sentEvents(int node);
 
-    /** A linearizable read. {@code node} is 0, or the node that is asked to answer from its own state. */
-    Frame query(long id, Bytes query, int node, int timeoutMillis);
+    /** A linearizable read. */
+    Frame query(long id, Bytes query, int timeoutMillis);
 
     /** Whether {@code answer} belongs to {@code UnorderedReads}, which has a stricter rule than {@link #received}. */
     boolean isUnordered(Answer answer);

@@ -8,21 +8,38 @@ import io.concordat.client.internal.link.ClientContext;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.CallFuture;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The session of all callers of a group, opened at the first command and again after a loss. Thread-safe. */
+/**
+ * The session of all callers of a group, opened at the first command and again after a loss. Thread-safe.
+ *
+ * <p>SESSION_UNKNOWN means that a command was not executed, so it moves to the next session, once. These refusals
+ * arrive on several threads, in any order. To keep the order of submission, the next session gets no command until the
+ * old one has reported all its outcomes.
+ */
 public final class SharedSession {
     private final ClientContext context;
     private final SessionTable table;
     private final Supplier<Duration> timeToLive;
     private final List<Receiver> receivers = new CopyOnWriteArrayList<>();
+    /** The commands in {@link #session} whose outcome has not arrived here. */
+    private final AtomicInteger undecided = new AtomicInteger();
+
+    private final Queue<Call> forNextSession = new PriorityQueue<>(Comparator.comparingLong(Call::order));
+    private long submitted;
     private @Nullable SessionCore session;
+
+    private record Call(long order, Bytes command, long deadline, CompletableFuture<Outcome> result, boolean moved) {}
 
     private record Receiver(Consumer<Bytes> events, Runnable lost) {}
 
@@ -32,34 +49,87 @@ public final class SharedSession {
         this.timeToLive = timeToLive;
     }
 
-    /** SESSION_UNKNOWN means that the command was not executed, so a new session may execute it. Once is enough. */
     public CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
+        Objects.requireNonNull(command, "command");
         long deadline = context.deadline(timeout);
-        CompletableFuture<Outcome> sent = current().submit(command, timeout);
-        CompletableFuture<Outcome> result = new CallFuture<>(sent);
-        CompletableFuture<?> unused = sent.thenAccept(outcome -> {
-            if (outcome instanceof Outcome.Refused refused && refused.code().equals(ErrorCode.SESSION_UNKNOWN.name())) {
-                CompletableFuture<Outcome> again =
-                        current().submit(command, Duration.ofNanos(deadline - context.now()));
-                CompletableFuture<?> unusedToo = again.thenAccept(Futures.cancelling(again, result)::complete);
-            } else {
-                result.complete(outcome);
+        long order;
+        SessionCore current;
+        synchronized (this) {
+            order = ++submitted;
+            current = forNextSession.isEmpty() ? current() : null;
+            if (current == null) {
+                Call call = new Call(order, command, deadline, new CallFuture<>(), false);
+                forNextSession.add(call);
+                return call.result;
             }
-        });
-        return result;
+            undecided.incrementAndGet();
+        }
+        CompletableFuture<Outcome> sent = current.submit(command, timeout);
+        Call call = new Call(order, command, deadline, new CallFuture<>(sent), false);
+        CompletableFuture<?> unused = sent.whenComplete((outcome, cancellation) -> decided(call, outcome));
+        return call.result;
     }
 
-    private synchronized SessionCore current() {
-        SessionCore current = session;
-        if (current == null || !current.usable()) {
-            current = table.start(
+    /** {@code outcome} is null if the caller has cancelled the command. */
+    private void decided(Call call, @Nullable Outcome outcome) {
+        boolean moves = !call.moved
+                && outcome instanceof Outcome.Refused refused
+                && refused.code().equals(ErrorCode.SESSION_UNKNOWN.name());
+        if (moves) {
+            synchronized (this) {
+                forNextSession.add(new Call(call.order, call.command, call.deadline, call.result, true));
+            }
+        }
+        if (undecided.decrementAndGet() == 0) {
+            continueInNextSession();
+        }
+        if (!moves && outcome != null) {
+            call.result.complete(outcome);
+        }
+    }
+
+    private synchronized void continueInNextSession() {
+        SessionCore next = forNextSession.isEmpty() ? null : current();
+        if (next == null) {
+            return;
+        }
+        // Without this count, an executor that runs tasks in place would enter this method again for each command.
+        undecided.incrementAndGet();
+        while (!forNextSession.isEmpty()) {
+            Call call = forNextSession.remove();
+            if (!call.result.isDone()) {
+                undecided.incrementAndGet();
+                CompletableFuture<Outcome> sent =
+                        next.submit(call.command, Duration.ofNanos(call.deadline - context.now()));
+                CompletableFuture<?> unused = Futures.cancelling(sent, call.result);
+                unused = sent.whenCompleteAsync((outcome, cancellation) -> decided(call, outcome), this::outsideLock);
+            }
+        }
+        undecided.decrementAndGet();
+    }
+
+    /** A command may be refused at once, and its caller's callbacks may block. */
+    private void outsideLock(Runnable completion) {
+        if (Thread.holdsLock(this)) {
+            context.deliver(completion);
+        } else {
+            completion.run();
+        }
+    }
+
+    /** Null while a session that has ended may still refuse commands. */
+    private @Nullable SessionCore current() {
+        if (session == null || !session.usable()) {
+            if (undecided.get() > 0) {
+                return null;
+            }
+            session = table.start(
                     timeToLive.get(),
                     new SessionReceiver((number, event) -> event(event), code -> lost(), () -> !receivers.isEmpty()),
                     SessionCore.Use.ON_DEMAND);
-            current.awaitsEvents = !receivers.isEmpty();
-            session = current;
+            session.awaitsEvents = !receivers.isEmpty();
         }
-        return current;
+        return session;
     }
 
     public synchronized AutoCloseable onEvent(Consumer<Bytes> events, Runnable lost) {

@@ -451,18 +451,14 @@ public final class SimulatedClient {
 
     private void read(Bytes query, int node, long timeoutNanos, Consumer<Outcome> then) {
         invariants.clients.asks(query);
-        // A read at a chosen voter ends with its connection.
-        boolean persists = !knows(node);
         long begun = begin();
         long sentAt = cluster.time.now();
         behaviour
                 .query(client(), query, node, Duration.ofNanos(timeoutNanos), sentAt)
                 .whenComplete((outcome, failure) -> {
                     finish(() -> "query " + query, sentAt, outcome);
-                    if (persists) {
-                        if (!cluster.decisions.newest().hasRemoved(group)) {
-                            invariants.clients.readEnded(outcome, cluster.time.now() - sentAt, timeoutNanos);
-                        }
+                    if (!cluster.decisions.newest().hasRemoved(group)) {
+                        invariants.clients.readEnded(outcome, cluster.time.now() - sentAt, timeoutNanos);
                     }
                     if (outcome instanceof Outcome.Reply reply) {
                         answered(query, begun, reply.bytes());
