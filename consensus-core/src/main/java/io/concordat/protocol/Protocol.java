@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A consensus protocol as a pure function of its inputs: no I/O, threads, clock or randomness of its own. Equal events
- * give equal effects, byte for byte, so the simulator runs the same classes as production. Confined to its replica's
- * loop.
+ * A consensus protocol as a pure function of its inputs: no I/O, threads, clock or randomness of its own. Equal
+ * sequences of calls give equal effects, byte for byte, so the simulator runs the same classes as production. Confined
+ * to its replica's loop.
+ *
+ * <p>A protocol needs only {@link #step}, {@link #status} and {@link #proposableTime}. The default methods are optional
+ * hooks, some of which are further inputs between steps.
  */
 public interface Protocol {
     /**

@@ -3,6 +3,7 @@ package io.concordat.simulation.internal.byzantine;
 import io.concordat.engine.HostSetup;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.ProtocolFactory;
@@ -12,6 +13,7 @@ import io.concordat.simulation.ByzantineBehaviour.ColludingClient;
 import io.concordat.simulation.ByzantineBehaviour.Scope;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
 import io.concordat.simulation.internal.byzantine.TamperingTransport.Changes;
+import io.concordat.simulation.internal.protocol.ForwardingProtocol;
 import io.concordat.transport.Transport;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -118,7 +120,7 @@ public final class ByzantineHosts {
     }
 
     /** A correct replica whose events and messages pass through behaviours, one after another. */
-    private static final class ByzantineProtocol implements Protocol {
+    private static final class ByzantineProtocol extends ForwardingProtocol {
         private final Protocol correct;
         private final List<Active> active = new ArrayList<>();
         private final Effects effects = new Effects();
@@ -193,34 +195,36 @@ public final class ByzantineHosts {
         }
 
         @Override
-        public Protocol.Status status() {
-            return correct.status();
+        protected Protocol delegate() {
+            return correct;
         }
 
-        @Override
-        public int servingLeader() {
-            return correct.servingLeader();
-        }
-
-        @Override
-        public long catchUpIndex() {
-            return correct.catchUpIndex();
-        }
-
-        /** Attacks have timers of their own. */
+        /** Attacks have timers of their own, so the replica is never idle and never sleeps. */
         @Override
         public long idleNanos() {
             return 0;
         }
 
+        /** Attacks keep their pace on a busy node. */
         @Override
-        public void keepLogAfter(long index) {
-            correct.keepLogAfter(index);
+        public long longestTickNanos() {
+            return 0;
         }
 
+        /** Attacks also use the messages that a correct replica no longer needs. */
         @Override
-        public boolean proposable() {
-            return correct.proposable();
+        public Relevance relevance() {
+            return Relevance.OF_EVERYTHING;
+        }
+
+        /** A faulty replica does not give up leading of its own accord. */
+        @Override
+        public void avoidLeading(boolean avoids) {}
+
+        /** The correct replicas must replace a leader without the help of a faulty one. */
+        @Override
+        public boolean dismissLeader(long term) {
+            return false;
         }
 
         @Override

@@ -16,7 +16,6 @@ import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
-import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.Protocol.Role;
@@ -29,6 +28,7 @@ import io.concordat.simulation.internal.invariants.FeedInvariants;
 import io.concordat.simulation.internal.invariants.Invariants;
 import io.concordat.simulation.internal.invariants.ReplicationInvariants;
 import io.concordat.simulation.internal.plan.HandoverStep;
+import io.concordat.simulation.internal.protocol.ForwardingProtocol;
 import io.concordat.simulation.internal.world.ByzantineAssignment;
 import io.concordat.simulation.internal.world.ByzantineCounts;
 import io.concordat.simulation.internal.world.SimulatedWorld;
@@ -524,7 +524,7 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         invariants.checks.violated("records-readable", "node " + node + " has synced an unreadable record: " + why);
     }
 
-    private final class ObservedProtocol implements Protocol {
+    private final class ObservedProtocol extends ForwardingProtocol {
         private final Protocol inner;
 
         private ObservedProtocol(Protocol inner) {
@@ -532,74 +532,14 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
+        protected Protocol delegate() {
+            return inner;
+        }
+
+        @Override
         public void step(long now, Event event, Effects out) {
             inner.step(now, event, out);
             stepped(inner, event, out.list());
-        }
-
-        @Override
-        public Protocol.Status status() {
-            return inner.status();
-        }
-
-        @Override
-        public boolean proposable() {
-            return inner.proposable();
-        }
-
-        @Override
-        public int servingLeader() {
-            return inner.servingLeader();
-        }
-
-        @Override
-        public long leadsFrom() {
-            return inner.leadsFrom();
-        }
-
-        @Override
-        public boolean hasProposed(LogEntry entry) {
-            return inner.hasProposed(entry);
-        }
-
-        @Override
-        public long catchUpIndex() {
-            return inner.catchUpIndex();
-        }
-
-        @Override
-        public long idleNanos() {
-            return inner.idleNanos();
-        }
-
-        @Override
-        public long longestTickNanos() {
-            return inner.longestTickNanos();
-        }
-
-        @Override
-        public void readsLate(long nanos) {
-            inner.readsLate(nanos);
-        }
-
-        @Override
-        public void inTransit(Set<Integer> voters) {
-            inner.inTransit(voters);
-        }
-
-        @Override
-        public List<Long> quiescentState() {
-            return inner.quiescentState();
-        }
-
-        @Override
-        public void heardFrom(int node, long nanos) {
-            inner.heardFrom(node, nanos);
-        }
-
-        @Override
-        public void sleptUntil(long nanos) {
-            inner.sleptUntil(nanos);
         }
 
         @Override
@@ -613,46 +553,6 @@ public final class ReplicaMonitor implements DiskImage.Listener {
                 changes.outvoted();
             }
             inner.avoidLeading(avoids);
-        }
-
-        @Override
-        public List<Integer> fitSuccessors() {
-            return inner.fitSuccessors();
-        }
-
-        @Override
-        public void announceCommit() {
-            inner.announceCommit();
-        }
-
-        @Override
-        public long disprovedIndex() {
-            return inner.disprovedIndex();
-        }
-
-        @Override
-        public String stall() {
-            return inner.stall();
-        }
-
-        @Override
-        public boolean dismissLeader(long term) {
-            return inner.dismissLeader(term);
-        }
-
-        @Override
-        public void keepLogAfter(long index) {
-            inner.keepLogAfter(index);
-        }
-
-        @Override
-        public Relevance relevance() {
-            return inner.relevance();
-        }
-
-        @Override
-        public long proposableTime(long now) {
-            return inner.proposableTime(now);
         }
     }
 }
