@@ -152,7 +152,7 @@ public final class ClusterRestore {
             BackupSnapshots snapshots = new BackupSnapshots(backup);
             SortedMap<String, Long> indexes = snapshots.verify().indexes();
             EpochHistory past = backup.head().history();
-            Configuration saved = Succession.atHome(backup.head().configuration(), past);
+            Configuration saved = Succession.atHome(backup.configuration(), past);
             ClusterInit layout = layout(directory, saved);
             Settings own = Settings.of(layout.settingsOf(ConfigKey.Scope.NODE));
             Configuration wanted = wanted(saved, layout);

@@ -16,6 +16,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.remote.Backup;
 import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.ConcordatAdmin;
 import io.concordat.storage.Volume;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
@@ -29,6 +30,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -101,6 +104,56 @@ class BackupTest {
     }
 
     @Test
+    void aBackupContinuesWhileGroupsAreCreatedAndRemoved() throws Exception {
+        Path file = home.resolve("c.backup");
+        Map<Integer, Runnable> beforeFirstChunk = new ConcurrentHashMap<>();
+        try (TicketCluster cluster = TicketCluster.init(home.resolve("c"), "raft", 1)) {
+            cluster.start(1, setup -> receiving(setup, real -> delayingChunks(real, beforeFirstChunk)));
+            try (ConcordatAdmin admin = cluster.admin()) {
+                List.of("half-saved", "unsaved", "kept").forEach(name -> admin.addGroup(name, List.of("counter")));
+                TicketCluster.add(cluster.client().group("kept"), 7);
+                long began = admin.configuration().epoch();
+                beforeFirstChunk.put(0, () -> admin.addGroup("later", List.of("counter")));
+                beforeFirstChunk.put(2, () -> admin.removeGroups(List.of("half-saved", "unsaved")));
+
+                Backup written = cluster.backup(file);
+
+                assertThat(written.epoch()).isEqualTo(began);
+                assertThat(written.indexes()).containsOnlyKeys("main", "tickets", "kept");
+                assertThat(ClusterRestore.from(file).verify()).isEqualTo(written);
+
+                beforeFirstChunk.put(0, () -> admin.addServices("kept", List.of("lock")));
+                assertThat(cluster.backup(home.resolve("second.backup")).epoch())
+                        .as("other code makes it begin again")
+                        .isEqualTo(began + 3);
+            }
+        }
+        ClusterRestore.from(file).into(home.resolve("again"));
+        try (TicketCluster again = new TicketCluster(home.resolve("again")).startAll()) {
+            assertThat(again.file().groups()).hasSize(3);
+            assertThat(TicketCluster.add(again.client().group("kept"), 1)).isEqualTo(8);
+        }
+    }
+
+    /** Runs the task of a group, once, before the node gets the request for the first chunk of its snapshot. */
+    private static ClientReceiver delayingChunks(ClientReceiver real, Map<Integer, Runnable> tasks) {
+        return proxy(ClientReceiver.class, (self, method, arguments) -> {
+            if (method.getName().equals("received")
+                    && arguments[1] instanceof Frame frame
+                    && frame.kind() == Frame.Kind.ADMIN
+                    && ClientWire.AdminRequest.parseFrom(frame.header().toArray())
+                                    .getOperation()
+                            == NodeOperations.SNAPSHOT_PIECE
+                    && frame.joinedPayload().get(frame.payloadLength() - 1) == 0
+                    && tasks.containsKey(frame.group())) {
+                return CompletableFuture.runAsync(tasks.remove(frame.group()))
+                        .thenRun(() -> real.received((ClientConnection) arguments[0], frame));
+            }
+            return method.invoke(real, arguments);
+        });
+    }
+
+    @Test
     void anOrdinaryClientGetsNoSnapshot() throws Exception {
         try (TicketCluster cluster =
                         TicketCluster.init(home.resolve("c"), "raft", 1).startAll();
@@ -134,9 +187,13 @@ class BackupTest {
 
     /** A node whose answers about snapshots pass through {@code change}. */
     private static HostSetup answering(HostSetup setup, BiFunction<Integer, Bytes, Bytes> change) {
+        return receiving(setup, real -> receiver(real, change));
+    }
+
+    private static HostSetup receiving(HostSetup setup, UnaryOperator<ClientReceiver> wrap) {
         Transport transport = proxy(Transport.class, (self, method, arguments) -> {
             if (method.getName().equals("start")) {
-                arguments[1] = receiver((ClientReceiver) arguments[1], change);
+                arguments[1] = wrap.apply((ClientReceiver) arguments[1]);
             }
             return method.invoke(setup.transport(), arguments);
         });

@@ -4,6 +4,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
@@ -22,11 +23,13 @@ import java.util.TreeMap;
 /**
  * An open backup. The file is a title line, parts, and the SHA-256 of all that. Each part begins with its length, u32.
  * The first part is the {@link BackupHead}. For each of its groups there follow the id of a snapshot, its manifest, and
- * its chunks, as nodes store them. If the id names more bytes, the pieces of a durable store follow.
+ * its chunks, as nodes store them. If the id names more bytes, the pieces of a durable store follow. From format 2
+ * on, an empty part ends a group early: it was removed during the backup, and is not restored.
  */
 public final class BackupFile implements Closeable {
     private static final String NAME = "concordat-backup ";
-    static final Bytes TITLE = Bytes.utf8(NAME + "1\n");
+    static final Bytes FIRST_TITLE = Bytes.utf8(NAME + "1\n");
+    static final Bytes TITLE = Bytes.utf8(NAME + "2\n");
 
     private static final int BLOCK = 1 << 20;
     private static final int MAX_MANIFEST = 4 << 20;
@@ -56,25 +59,41 @@ public final class BackupFile implements Closeable {
         checkSum();
         this.head = ByteReader.all(read(next(BackupHead.MAX_BYTES)), BackupHead::decode);
         for (GroupDefinition group : head.configuration().groups()) {
-            SnapshotId id = ByteReader.all(read(next(BLOCK)), SnapshotId::decode);
-            Part manifest = next(MAX_MANIFEST);
-            List<Part> chunks = new ArrayList<>();
-            while (chunks.size() < Math.min(id.chunks(), MAX_MANIFEST / Hash.LENGTH)) {
-                chunks.add(next(SnapshotId.CHUNK_BYTES));
-            }
-            long missing = id.bytes() - chunks.stream().mapToLong(Part::length).sum();
-            for (; missing > 0; missing -= SnapshotId.CHUNK_BYTES) {
-                Part piece = next(SnapshotId.CHUNK_BYTES);
-                if (piece.length() != Math.min(missing, SnapshotId.CHUNK_BYTES)) {
-                    throw new MalformedException("the snapshot of group " + group.name() + " lacks bytes");
-                }
-                chunks.add(piece);
-            }
-            groups.put(group.id(), new Parts(id, manifest, chunks));
+            readGroup(group);
         }
         if (at != end) {
             throw new MalformedException((end - at) + " bytes follow the last snapshot");
         }
+    }
+
+    private void readGroup(GroupDefinition group) throws IOException, MalformedException {
+        if (isOmitted(group)) {
+            return;
+        }
+        SnapshotId id = ByteReader.all(read(next(BLOCK)), SnapshotId::decode);
+        Part manifest = next(MAX_MANIFEST);
+        List<Part> chunks = new ArrayList<>();
+        int ofState = Math.min(id.chunks(), MAX_MANIFEST / Hash.LENGTH);
+        long missing = id.bytes();
+        while (chunks.size() < ofState || missing > 0) {
+            if (isOmitted(group)) {
+                return;
+            }
+            Part piece = next(SnapshotId.CHUNK_BYTES);
+            if (chunks.size() >= ofState && piece.length() != Math.min(missing, SnapshotId.CHUNK_BYTES)) {
+                throw new MalformedException("the snapshot of group " + group.name() + " lacks bytes");
+            }
+            chunks.add(piece);
+            missing -= piece.length();
+        }
+        groups.put(group.id(), new Parts(id, manifest, chunks));
+    }
+
+    /** Skips the mark if it comes next. Group 0 cannot be removed. */
+    private boolean isOmitted(GroupDefinition group) throws IOException, MalformedException {
+        boolean marked = group.id() != 0 && new ByteReader(read(new Part(at, 4))).u32() == 0;
+        at += marked ? 4 : 0;
+        return marked;
     }
 
     /** Reads the whole file once. Throws {@link ConfigRefused} unless it is a whole backup. */
@@ -129,7 +148,7 @@ public final class BackupFile implements Closeable {
             throw new MalformedException(
                     "its " + channel.size() + " bytes do not match their checksum, so it was changed or cut short");
         }
-        if (!read(new Part(0, TITLE.length())).equals(TITLE)) {
+        if (!List.of(FIRST_TITLE, TITLE).contains(read(new Part(0, TITLE.length())))) {
             throw new ConfigRefused(
                     ErrorCode.WRONG_VERSION,
                     file + " was written by a later release. Nothing was written",
@@ -167,6 +186,16 @@ public final class BackupFile implements Closeable {
 
     public BackupHead head() {
         return head;
+    }
+
+    /** That of the head, without the groups that were removed during the backup. */
+    public Configuration configuration() {
+        Configuration first = head.configuration();
+        return first.withoutGroups(
+                first.groups().stream()
+                        .filter(group -> !groups.containsKey(group.id()))
+                        .toList(),
+                0);
     }
 
     public SnapshotId snapshot(int group) {

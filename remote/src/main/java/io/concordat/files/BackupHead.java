@@ -17,7 +17,7 @@ import java.time.Instant;
  * The cluster from which a backup was taken.
  *
  * @param history its certificates, up to the epoch of {@code configuration}
- * @param configuration under which all snapshots of the backup were written
+ * @param configuration when the backup began. All its snapshots were written by the code that this names
  * @param taken by the clock of the administrator
  */
 public record BackupHead(EpochHistory history, Configuration configuration, Instant taken) {

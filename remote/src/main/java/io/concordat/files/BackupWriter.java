@@ -11,8 +11,12 @@ import java.security.MessageDigest;
 
 /** Writes a {@link BackupFile} to an {@link OutputFile}. Not thread-safe. */
 public final class BackupWriter implements Closeable {
+    /** Until then, release 0.5 must be able to restore the cluster's backups. */
+    private static final int REVISION_WITH_OMISSIONS = 6;
+
     private final OutputFile out;
     private final MessageDigest digest = Hash.newDigest();
+    private boolean mayOmit;
 
     /** Throws {@link ConfigRefused} if {@code file} exists and is no backup. */
     public BackupWriter(Path file) throws IOException {
@@ -34,7 +38,8 @@ public final class BackupWriter implements Closeable {
 
     /** Called first. */
     public void head(BackupHead head) throws IOException {
-        raw(BackupFile.TITLE);
+        mayOmit = head.configuration().revision() >= REVISION_WITH_OMISSIONS;
+        raw(mayOmit ? BackupFile.TITLE : BackupFile.FIRST_TITLE);
         sized(head.encode());
     }
 
@@ -46,6 +51,17 @@ public final class BackupWriter implements Closeable {
 
     public void chunk(Bytes content) throws IOException {
         sized(content);
+    }
+
+    /**
+     * Marks a group as removed, in place of its snapshot or of the chunks that are still missing. Returns false if the
+     * format of this backup has no such mark.
+     */
+    public boolean omitGroup() throws IOException {
+        if (mayOmit) {
+            sized(Bytes.EMPTY);
+        }
+        return mayOmit;
     }
 
     /** See {@link OutputFile#beginAgain}. */

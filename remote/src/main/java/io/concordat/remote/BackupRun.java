@@ -2,7 +2,6 @@ package io.concordat.remote;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
-import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.Administration;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClientShutdown;
@@ -31,7 +30,7 @@ record BackupRun(ClientResources resources, Supplier<Configuration> configuratio
     private static final int ATTEMPTS = 3;
     private static final long PAUSE_NANOS = 200_000_000;
 
-    /** Begins again if the cluster has changed meanwhile, or if no node serves a snapshot any more. */
+    /** Begins again if members or versions have changed meanwhile, or if no node serves a snapshot any more. */
     Backup write(Path file, Consumer<String> onWarning) throws IOException {
         try (BackupWriter out = new BackupWriter(file)) {
             for (int attempt = 1; ; attempt++) {
@@ -86,19 +85,31 @@ record BackupRun(ClientResources resources, Supplier<Configuration> configuratio
         for (GroupDefinition group : present.groups()) {
             ClusterClient client = resources.newClient(group.id(), resources.newConnections(), resources.callbacks());
             try {
-                EpochHistory history = client.history();
-                CommonSnapshot.requireEpoch(history, present);
+
                 if (indexes.isEmpty()) {
-                    out.head(new BackupHead(history, present, Instant.now()));
+                    out.head(new BackupHead(client.history().upTo(present.epoch()), present, Instant.now()));
                 }
                 CommonSnapshot.Found found = new CommonSnapshot(client, present, group, timeout).find();
                 new SnapshotDownload(Administration.through(client), group, found, timeout)
                         .copyTo(out, present.roster().oneCorrect());
                 indexes.put(group.name(), found.id().index());
+            } catch (ClientException e) {
+                if (!isRemoved(group) || !out.omitGroup()) {
+                    throw e;
+                }
+
             } finally {
                 ClientShutdown.closeAll(List.of(client));
             }
         }
         return indexes;
+    }
+
+    /** A member may stop serving a group before this client has verified the removal. */
+    private boolean isRemoved(GroupDefinition group) {
+        if (group.id() != 0 && !resources.hasRemoved(group.id())) {
+            resources.refresh();
+        }
+        return resources.hasRemoved(group.id());
     }
 }

@@ -7,7 +7,6 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
-import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.StoredSnapshots;
 import io.concordat.client.Administration;
@@ -20,6 +19,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -41,6 +43,10 @@ final class CommonSnapshot {
     private final GroupDefinition group;
     private final Duration timeout;
     private final List<AskedVoter> voters;
+
+    /** The epochs in which the group is known to run the code of the saved configuration. */
+    private final Set<Long> matching = new TreeSet<>();
+
     private long nextRound = System.nanoTime();
 
     /** {@code sources}: the nodes that claim to have it. */
@@ -73,22 +79,30 @@ final class CommonSnapshot {
                 .toList();
     }
 
-    static void requireEpoch(EpochHistory history, Configuration configuration) {
-        if (history.epoch() != configuration.epoch()) {
-            throw new ClientException(ErrorCode.NOT_READY, "the cluster has changed during the backup");
+    /** Other changes, such as new groups, do not alter what a snapshot of this group means. */
+    private void followChanges() {
+        Configuration newest = Objects.requireNonNullElse(client.history().configuration(), configuration);
+        if (newest.revision() != configuration.revision()
+                || !newest.roster().equals(configuration.roster())
+                || !newest.groups().contains(group)) {
+            throw new ClientException(
+                    ErrorCode.NOT_READY,
+                    "the members or the code of group " + group.name() + " have changed during the backup");
         }
+        matching.add(newest.epoch());
     }
 
     Found find() {
         long deadline = System.nanoTime() + Durations.nanos(timeout);
         Bytes question = new ByteWriter(20).u32(group.id()).raw(openSession()).toBytes();
         while (true) {
+            followChanges();
             voters.forEach(this::collect);
             Found found = common();
             if (found != null) {
                 return found;
             }
-            requireEpoch(client.history(), configuration);
+
             if (System.nanoTime() - deadline >= 0 || Thread.currentThread().isInterrupted()) {
                 throw failure();
             }
@@ -121,7 +135,7 @@ final class CommonSnapshot {
                 voter.sessionIndex = stored.sessionIndex();
             }
             voter.offers = stored.snapshots().stream()
-                    .filter(each -> each.epoch() == configuration.epoch())
+                    .filter(each -> matching.contains(each.epoch()))
                     .map(StoredSnapshots.Stored::id)
                     .filter(id -> voter.sessionIndex > 0 && id.index() >= voter.sessionIndex)
                     .toList();

@@ -18,7 +18,7 @@ public record BackupSnapshots(BackupFile backup) {
         // The state of a later revision may pass every hash, and still mean something else.
         ConfigurationChecks.ofRevision(backup.head().configuration());
         SortedMap<String, Long> indexes = new TreeMap<>();
-        for (GroupDefinition group : backup.head().configuration().groups()) {
+        for (GroupDefinition group : backup.configuration().groups()) {
             try {
                 of(group).verify();
             } catch (DamagedSnapshotException e) {
