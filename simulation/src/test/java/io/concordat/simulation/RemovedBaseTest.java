@@ -22,7 +22,9 @@ class RemovedBaseTest {
         return new ScriptedChanges(
                 plan(protocol, protocol.equals("raft") ? 3 : 4, often),
                 cluster -> cluster.changes.groups() == 1
-                        && (cluster.changes.revision() == Revisions.NEWEST) == newestRevision);
+                        && (newestRevision
+                                ? cluster.changes.revision() == Revisions.NEWEST
+                                : cluster.changes.revision() <= 3));
     }
 
     private static SnapshotStore snapshots(SimulatedNode node) {

@@ -6,6 +6,7 @@ import io.concordat.api.Command;
 import io.concordat.api.Query;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.Revisions;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockEvent;
@@ -50,9 +51,9 @@ final class Schedule {
         for (int l = 0; l < locks; l++) {
             sizes[l] = random.nextInt(3) == 0 ? 1 + random.nextInt(4) : 0;
         }
-        revision = seed % 4 == 0 ? 4 : 5;
+        revision = seed % 4 == 0 ? 4 : seed % 4 == 1 ? 5 : Revisions.NEWEST;
         plain = new PlainLocks(locks);
-        plain.passesOver = revision == 5;
+        plain.passesOver = revision >= 5;
         machine.open(state);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.Revisions;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockLimits;
@@ -26,7 +27,7 @@ class SilentSessionTest {
     private final Map<Bytes, Long> sessionDeadlines = new TreeMap<>();
     private final List<String> events = new ArrayList<>();
     private Locks locks;
-    private int revision = 5;
+    private int revision = Revisions.NEWEST;
     private long now = 100;
 
     SilentSessionTest() {
