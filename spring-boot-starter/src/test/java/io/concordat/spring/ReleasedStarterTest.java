@@ -12,16 +12,19 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.integration.support.locks.ExpirableLockRegistry;
+import org.springframework.integration.support.locks.RenewableLockRegistry;
 
-/** What releases 0.3 and 0.4 have offered to applications. If this test fails, add and deprecate instead. */
+/** What releases 0.3 to 0.5 have offered to applications. If this test fails, add and deprecate instead. */
 class ReleasedStarterTest {
     private static final Path META_INF = Path.of("src/main/resources/META-INF");
 
@@ -37,6 +40,17 @@ class ReleasedStarterTest {
     }
 
     @Test
+    void hostedTypeKeepsItsComponents() {
+        Function<String, StateMachine> machines = group -> new Sum();
+
+        assertThat(new HostedType("sum", machines).machines()).isSameAs(machines);
+        assertThat(HostedType.class.getRecordComponents())
+                .extracting(RecordComponent::getName)
+                .containsExactly("type", "machines");
+        assertThat(HostedType.class).isPublic();
+    }
+
+    @Test
     void theLockAdaptersKeepTheirConstructorsAndMethods() throws NoSuchMethodException {
         Class<?> provider = ConcordatLockProvider.class;
         Class<?> registry = ConcordatLockRegistry.class;
@@ -46,11 +60,16 @@ class ReleasedStarterTest {
                 .extracting(each -> List.<Class<?>>of(each.getParameterTypes()))
                 .contains(List.of(ConcordatClient.class, String.class), List.of(Group.class, String.class));
         assertThat(provider.getMethod("fence", String.class).getReturnType()).isEqualTo(long.class);
-        assertThat(registry).isPublic().isAssignableTo(LockRegistry.class);
+        assertThat(registry)
+                .isPublic()
+                .isAssignableTo(ExpirableLockRegistry.class)
+                .isAssignableTo(RenewableLockRegistry.class);
         assertThat(registry.getConstructors())
                 .extracting(each -> List.<Class<?>>of(each.getParameterTypes()))
                 .contains(List.of(ConcordatClient.class, String.class), List.of(LockClient.class, String.class));
         assertThat(registry.getMethod("obtain", Object.class).getReturnType()).isEqualTo(Lock.class);
+        assertThat(registry.getMethod("renewLock", Object.class, Duration.class).getReturnType())
+                .isEqualTo(void.class);
         assertThat(registry.getMethod("fence", Object.class).getReturnType()).isEqualTo(long.class);
     }
 
@@ -78,7 +97,9 @@ class ReleasedStarterTest {
                 "concordat.client.peers",
                 "concordat.client.secret-file",
                 "concordat.client.timeout",
+                "concordat.client.settings",
                 "concordat.locks.prefix",
+                "concordat.locks.registry-prefix",
                 "management.health.concordat.enabled"
             })
     void everyReleasedPropertyStillExists(String property) {

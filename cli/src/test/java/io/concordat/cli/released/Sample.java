@@ -106,6 +106,10 @@ final class Sample implements AutoCloseable {
         return hasDiary() && !name.startsWith("0.3");
     }
 
+    boolean hasTypes() {
+        return hasEtcdUsers() && !name.startsWith("0.4");
+    }
+
     List<Path> homes() {
         return IntStream.rangeClosed(1, 4)
                 .mapToObj(node -> directory.resolve("node-" + node))
@@ -140,7 +144,7 @@ final class Sample implements AutoCloseable {
                     .self(List.of("a", "b", "c").get(homes().indexOf(home)))
                     .secret(secret);
         }
-        return start(withDiary(builder, home));
+        return start(withDiary(hasTypes() ? SampleTenants.hostTypes(builder, home) : builder, home));
     }
 
     private NodeBuilder withDiary(NodeBuilder builder, Path home) throws IOException {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What release 0.3 has stored opens with every value, and goes on to the newest engine revision. */
 @Tag("slow")
 class StoredRevisionThreeTest {
-    private static final String NUMBERS =
+    static final String NUMBERS =
             IntStream.range(0, Sample.VALUES).mapToObj(i -> i + ";").collect(joining());
 
     @TempDir
@@ -75,7 +75,7 @@ class StoredRevisionThreeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3/pbft-stopped, 0", "0.3/pbft-killed, 3", "0.4/pbft-killed, 0"})
+    @CsvSource({"0.3/pbft-stopped, 0", "0.3/pbft-killed, 3", "0.4/pbft-killed, 0", "0.5/pbft-killed, 0"})
     void aReceiptStillProvesItsCommand(String name, long epoch) throws IOException {
         try (Sample sample = new Sample(name, directory)) {
             Path keys = sample.homes().get(1).resolve("cluster.toml");
@@ -122,7 +122,7 @@ class StoredRevisionThreeTest {
         assertThat(text(node, "diary")).isEqualTo(NUMBERS);
     }
 
-    private static String text(Node node, String group) {
+    static String text(Node node, String group) {
         return node.group(group).query(Bytes.EMPTY).join().orThrow().toUtf8();
     }
 }

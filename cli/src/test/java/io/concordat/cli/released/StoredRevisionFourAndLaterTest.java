@@ -6,31 +6,35 @@ import io.concordat.change.internal.Revisions;
 import io.concordat.cli.Ran;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What release 0.4 has stored opens with every value, right and user, and goes on to the newest engine revision. */
+/** What releases since 0.4 have stored opens with every value, right and user, and goes on to the newest revision. */
 @Tag("slow")
-class StoredRevisionFourTest {
+class StoredRevisionFourAndLaterTest {
     @TempDir
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.4/raft-stopped", "0.4/pbft-killed"})
-    void aClusterContinuesWithEveryValueAndIsUpgraded(String name) throws Exception {
+    @CsvSource({"0.4/pbft-killed, 4", "0.5/raft-stopped, 5", "0.5/pbft-killed, 5"})
+    void aClusterContinuesWithEveryValueAndIsUpgraded(String name, int revision) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.acceptCopies();
             sample.startCluster();
 
             StoredDataTest.assertEveryValue(sample);
             assertRightsAndUsers(sample);
-            assertThat(sample.firstNode().configuration().revision()).isEqualTo(4);
+            if (sample.hasTypes()) {
+                SampleTenants.assertEveryValue(sample);
+            }
+            assertThat(sample.firstNode().configuration().revision()).isEqualTo(revision);
             assertThat(sample.run("upgrade").exits(0).object()).containsEntry("revision", (long) Revisions.NEWEST);
 
             StoredRevisionThreeTest.assertValues(sample.firstNode());
             assertRightsAndUsers(sample);
+            assertTenants(sample);
             sample.awaitEqualStates("main");
             sample.awaitEqualStates("diary");
             sample.stop();
@@ -38,32 +42,45 @@ class StoredRevisionFourTest {
         }
     }
 
-    @Test
     @Tag("nightly")
-    void theKilledRaftClusterContinuesToo() throws Exception {
-        aClusterContinuesWithEveryValueAndIsUpgraded("0.4/raft-killed");
+    @ParameterizedTest
+    @CsvSource({"0.4/raft-stopped, 4", "0.4/raft-killed, 4", "0.5/raft-killed, 5"})
+    void theOtherClustersContinueToo(String name, int revision) throws Exception {
+        aClusterContinuesWithEveryValueAndIsUpgraded(name, revision);
     }
 
-    @Test
-    void aGroupOfOneKeepsItsRevisionUntilItsNextChange() throws Exception {
-        StoredRevisionThreeTest.assertGroupOfOne("0.4/alone-killed", 4, directory);
+    @ParameterizedTest
+    @CsvSource({"0.4/alone-killed, 4", "0.5/alone-killed, 5"})
+    void aGroupOfOneKeepsItsRevisionUntilItsNextChange(String name, int revision) throws Exception {
+        StoredRevisionThreeTest.assertGroupOfOne(name, revision, directory);
     }
 
-    @Test
-    void aBackupIsRestoredWithEveryValue() throws Exception {
-        Path backup = Sample.STORED.resolve("0.4/pbft.backup");
+    @ParameterizedTest
+    @ValueSource(strings = {"0.4", "0.5"})
+    void aBackupIsRestoredWithEveryValue(String release) throws Exception {
+        Path backup = Sample.STORED.resolve(release + "/pbft.backup");
         Ran.json("verify", backup.toString()).exits(0);
-        try (Sample sample = new Sample("0.4/pbft", directory, backup)) {
+        try (Sample sample = new Sample(release + "/pbft", directory, backup)) {
             StoredRevisionThreeTest.assertRestored(sample);
             assertUsers(sample);
+            assertTenants(sample);
         }
     }
 
-    @Test
-    void aRestoredDirectoryThatNeverRanStartsWithEveryValue() throws Exception {
-        try (Sample sample = new Sample("0.4/raft-restored", directory)) {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.4", "0.5"})
+    void aRestoredDirectoryThatNeverRanStartsWithEveryValue(String release) throws Exception {
+        try (Sample sample = new Sample(release + "/raft-restored", directory)) {
             StoredRevisionThreeTest.assertRestored(sample);
             assertUsers(sample);
+            assertTenants(sample);
+        }
+    }
+
+    private static void assertTenants(Sample sample) {
+        if (sample.hasTypes()) {
+            SampleTenants.assertEveryValue(sample);
+            SampleTenants.assertGroupsComeAndGo(sample);
         }
     }
 
