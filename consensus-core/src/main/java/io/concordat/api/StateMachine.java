@@ -157,7 +157,10 @@ public interface StateMachine {
      * each counter whose values must never repeat, such as fences or ids, to at least {@code floor}. Called once on all
      * replicas, after all sessions have ended and before the first command. A group or service that is added to a
      * restored cluster later gets the call too: the lost cluster may have had it. So does a group that is created after
-     * any group was removed, because it may have the name of that group. An exception stops the replica.
+     * any group was removed, because it may have the name of that group.
+     *
+     * <p>An exception stops the replica. So before a group is added, the members try this call on a machine and a state
+     * that they throw away, and refuse the change if it fails.
      *
      * @param floor the wall clock of the restore or the creation, in microseconds since 1970; equal on all replicas
      */

@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.api.Changes;
+import io.concordat.api.Command;
+import io.concordat.api.DurableStore;
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
+import io.concordat.api.Query;
+import io.concordat.api.StateMachine;
 import io.concordat.api.Subscription;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
@@ -174,5 +178,56 @@ class GroupTypesTest {
 
     private static List<String> threads() {
         return Thread.getAllStackTraces().keySet().stream().map(Thread::getName).toList();
+    }
+
+    /** It writes to its store, if it has one, and then fails to take a floor. */
+    private record Floorless(String version, DurableStore durableStore) implements StateMachine {
+        @Override
+        public Bytes apply(Command command) {
+            return Bytes.utf8("1");
+        }
+
+        @Override
+        public Bytes query(Query query) {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public void restored(long floor) {
+            if (durableStore instanceof StoredTally.Store store) {
+                store.value = Bytes.utf8("half done");
+            }
+            throw new IllegalStateException("no counter yet");
+        }
+
+        @Override
+        public void restoredBefore(long floor, String earlierVersion) {
+            throw new IllegalStateException("no counter in version " + earlierVersion);
+        }
+    }
+
+    @Test
+    void aChangeIsRefusedIfAMachineWouldFailToTakeItsFloor() throws Exception {
+        StoredTally.Store store = new StoredTally.Store(() -> {});
+        try (TestCluster cluster = TestCluster.raft(1)
+                .hostType("keyed", name -> new Floorless("1", null))
+                .hostType("stored", name -> new Floorless("1", store))
+                .hostType("tenant", name -> new Tally("1"))
+                .start()) {
+            // No group gets a floor before the first removal.
+            cluster.createGroups("keyed", List.of("acme", "passing"));
+            cluster.removeGroups(List.of("passing"));
+
+            for (String type : List.of("keyed", "stored")) {
+                assertRefused(() -> cluster.createGroups(type, List.of("globex")), ErrorCode.USAGE, "no counter yet");
+            }
+            assertThat(store.value).isEqualTo(Bytes.EMPTY);
+            assertThat(store.saved).isEmpty();
+
+            cluster.createGroups("tenant", List.of("globex"));
+            cluster.deploy("tenant", List.of(() -> new Tally("1"), () -> new Floorless("2", null)));
+            assertRefused(cluster::upgrade, ErrorCode.USAGE, "no counter in version 1");
+            assertThat(count(cluster.group("acme"))).isEqualTo(1);
+        }
     }
 }

@@ -24,6 +24,7 @@ import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.storage.StoppedDirectory;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -207,5 +208,35 @@ class RemovedGroupDataTest {
                         .floor())
                 .as("the name of the removed group may be used again")
                 .isGreaterThan(reached);
+    }
+
+    @Test
+    void aMemberThatLosesItsDataDirectoryStillEmptiesTheStoresOfRemovedGroups() throws Exception {
+        try (PortCluster cluster = new PortCluster(home.resolve("c"), "raft", 3, Map.of())) {
+            for (int node = 1; node <= 3; node++) {
+                start(cluster, node);
+            }
+            cluster.admin.createGroups("tenant", List.of("again", "goes"));
+            for (String name : List.of("again", "goes")) {
+                count(cluster.running.get(1).group(name));
+                eventually(
+                        "member 3 has the data",
+                        () -> !stores.get("n3/" + name).value.isEmpty());
+            }
+            cluster.stop(3);
+            Path data = cluster.home(3).resolve(NodeFile.DATA);
+            Files.move(data, home.resolve("damaged"));
+            Files.createDirectory(data);
+            cluster.admin.removeGroups(List.of("again", "goes"));
+            cluster.admin.createGroups("tenant", List.of("again"));
+
+            start(cluster, 3);
+
+            cluster.awaitEpoch(3);
+            eventually("the store is gone", () -> !stores.containsKey("n3/goes"));
+            eventually("the member is ready", cluster.running.get(3)::ready);
+            assertThat(stores.get("n3/again").value).isEqualTo(Bytes.EMPTY);
+            assertThat(cluster.failures).isEmpty();
+        }
     }
 }

@@ -37,6 +37,9 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
 
     private boolean timersKnown;
 
+    /** False in the trial before a change, which each member makes on another state. */
+    private boolean inReplica;
+
     public DiagnosedMachine(
             StateMachine machine,
             int member,
@@ -94,7 +97,7 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
     @Override
     public void restoredBefore(long floor, String earlierVersion) {
         Call call = new Call("restoredBefore() with the floor", floor, Bytes.EMPTY, 0);
-        run("restoredBefore", call, () -> machine.restoredBefore(floor, earlierVersion));
+        run("restoredBefore", inReplica ? call : null, () -> machine.restoredBefore(floor, earlierVersion));
     }
 
     private void advance(Expiry to) {
@@ -194,6 +197,7 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
 
     @Override
     public void settled(long index, long clusterNanos) {
+        inReplica = true;
         reported("settled", null, () -> {
             machine.settled(index, clusterNanos);
             return true;

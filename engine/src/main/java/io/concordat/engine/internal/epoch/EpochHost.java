@@ -30,6 +30,12 @@ public interface EpochHost {
      */
     EpochHistory known();
 
+    /** Whether {@link #known} proves that the group with this number was removed. */
+    default boolean hasRemoved(int group) {
+        Configuration newest = known().configuration();
+        return newest != null && newest.hasRemoved(group);
+    }
+
     /**
      * The parts of this node in an epoch: {@code genesis} is {@link Configuration#membership()}; protocol, settings,
      * limits, machines and signer are those that it selects. Disk, transport, runtime, facts and the change feed of a

@@ -335,6 +335,21 @@ public final class GroupMachine {
         }
     }
 
+    /**
+     * Makes the call that {@link #giveFloor} will make after a proposed change, if any. This object is unusable
+     * afterwards. Throws {@link MachineFailure}.
+     *
+     * @param runningVersion of the group's present machine; null for a new group
+     */
+    public void tryFloor(long ofGroup, @Nullable String runningVersion) {
+        long floor = runningVersion == null && ofGroup > 0 ? ofGroup : Math.max(restoreFloor, ofGroup);
+        broken = true;
+        if (floor > 0 && !user.version().equals(runningVersion)) {
+            state.writable(true);
+            user.tryFloor(floor, runningVersion);
+        }
+    }
+
     private BundleResult change(Bundle bundle, long now) {
         ChangeJudge.Verdict verdict =
                 Objects.requireNonNull(judge, "nothing judges changes here").judge(bundle, now, end, user::version);

@@ -355,6 +355,18 @@ public final class UserMachine {
         giveFloor("restoredBefore", () -> machine.restoredBefore(floor, earlierVersion));
     }
 
+    /** As the two above, on a state that is thrown away. Throws {@link MachineFailure}. */
+    void tryFloor(long floor, @Nullable String earlierVersion) {
+        calls.writing(earlierVersion == null ? "restored" : "restoredBefore", () -> {
+            if (earlierVersion == null) {
+                machine.restored(floor);
+            } else {
+                machine.restoredBefore(floor, earlierVersion);
+            }
+            return true;
+        });
+    }
+
     /** A failure stops the replica: without this call, values that must never repeat would. */
     private void giveFloor(String method, Runnable call) {
         long before = state.bytes();

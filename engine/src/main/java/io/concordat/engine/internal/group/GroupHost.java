@@ -237,6 +237,7 @@ public final class GroupHost {
                     parts.name,
                     MemberNames.shown(known, self));
             parts.localReads.stop("this node was removed from the cluster");
+            parts.tenures.stop();
             parts.conditions.raise(Condition.REMOVED, "it is not a member in epoch " + newest.epoch());
             parts.conditions.clear(Condition.JOINING);
         }

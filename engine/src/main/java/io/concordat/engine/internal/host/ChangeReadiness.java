@@ -1,8 +1,6 @@
 package io.concordat.engine.internal.host;
 
 import io.concordat.api.Condition;
-import io.concordat.api.DurableStore;
-import io.concordat.batch.GroupContext;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
@@ -17,19 +15,11 @@ import io.concordat.change.internal.Ready;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.NodeParts;
-import io.concordat.engine.internal.context.ReplicaStart;
-import io.concordat.engine.internal.execution.GroupMachine;
-import io.concordat.engine.internal.execution.MachineCalls;
-import io.concordat.engine.internal.execution.MachineSource;
-import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.replica.Replica;
-import io.concordat.engine.internal.snapshot.StoreCheckpoints;
-import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;
-import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -131,7 +121,7 @@ final class ChangeReadiness {
         return CompletableFuture.allOf(next.groups().stream()
                         .filter(group ->
                                 !othersContinue || !present.group(group.id()).equals(Optional.of(group)))
-                        .map(group -> tryOut(present, group, setup))
+                        .map(new MachineTrial(groups, present, next, setup)::run)
                         .toArray(CompletableFuture[]::new))
                 .thenCompose(done -> node.writer()
                         .incarnationForReady(groups.logs(), node.incarnations().newestAtPeers()))
@@ -191,54 +181,5 @@ final class ChangeReadiness {
                                 "Delete data first, or choose a higher limit."));
             }
         }
-    }
-
-    /** Opens the machine of the next epoch on the present state, or that of a new group on an empty one. */
-    private CompletableFuture<Void> tryOut(Configuration present, GroupDefinition group, HostSetup setup) {
-        GroupDefinition before = present.group(group.id()).orElse(null);
-        GroupHost host = groups.get(before == null ? 0 : group.id());
-        if (host == null) {
-            return CompletableFuture.failedFuture(new StartRefused(ErrorCode.NOT_READY, "another change is under way"));
-        }
-        Replica replica = Objects.requireNonNull(host.current.get());
-        MachineSource machines = new MachineSource(
-                ReplicaStart.group(setup, group.id()).machines(), new MachineCalls(group.name()), true);
-        GroupContext context = ReplicaStart.context(setup, group.id());
-        CompletableFuture<Void> tried = new CompletableFuture<>();
-        replica.applier.freezeAt(0, 0, frozen -> {
-            if (frozen == null) {
-                tried.completeExceptionally(new StartRefused(
-                        ErrorCode.NOT_READY, "group " + group.name() + ": its state cannot be frozen"));
-            } else if (group.equals(before) && !group.services().isEmpty() && frozen.own() == null) {
-                tried.complete(null);
-            } else {
-                replica.context.parts().loop("hash").execute(() -> {
-                    try {
-                        StoreCheckpoints checkpoints = before == null
-                                ? new StoreCheckpoints(setup.cluster(), group.id(), setup.self())
-                                : replica.context.store().checkpoints();
-                        DurableStore store =
-                                group.services().isEmpty() || checkpoints.inUse() ? machines.store() : null;
-                        if (store != null || checkpoints.inUse()) {
-                            // A store has one working state, so no second machine can be opened on it.
-                            checkpoints.requireContinuation(store);
-                        } else if (before == null) {
-                            GroupMachine.empty(context, setup.limits(), setup.settings(), machines);
-                        } else if (group.equals(before) && machines.isOneObject()) {
-                            // A machine that was passed as one object must not be opened while it runs.
-                            long unused = frozen.ownFingerprint(FingerprintRule.PRESENT);
-                        } else {
-                            GroupMachine.continuing(frozen, context, setup.limits(), setup.settings(), machines);
-                        }
-                        tried.complete(null);
-                    } catch (IOException | RuntimeException | LinkageError | AssertionError e) {
-                        tried.completeExceptionally(new StartRefused(
-                                ErrorCode.USAGE,
-                                "group " + group.name() + " cannot continue on its state: " + Thrown.describe(e)));
-                    }
-                });
-            }
-        });
-        return tried;
     }
 }

@@ -92,7 +92,7 @@ final class GroupEraser {
         try {
             DurableStore store = new MachineSource(machines, new MachineCalls(group.name()), false).store();
             if (store != null) {
-                new StoreCheckpoints(host.cluster(), id, host.self()).discard(store);
+                new StoreCheckpoints(host.cluster(), id, host.self(), epochs::hasRemoved).discard(store);
             }
             return true;
         } catch (IOException | MachineFailure e) {

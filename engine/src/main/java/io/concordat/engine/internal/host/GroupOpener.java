@@ -47,8 +47,8 @@ public final class GroupOpener {
     private final long incarnation;
 
     /**
-     * Stored groups that group 0 has not reached, because the node stopped while it added them or has lost the end of
-     * its log. Each comes with {@link GroupEraser#lastWith}. The node may learn of their removal before it hosts them.
+     * Groups that group 0 has not reached, because the node stopped while it added them, or has lost some or all of its
+     * log. Each comes with a configuration that names it. The node may learn of their removal before it hosts them.
      */
     final Map<Integer, Configuration> ahead = new ConcurrentSkipListMap<>();
 
@@ -94,6 +94,10 @@ public final class GroupOpener {
                 ahead.put(group, eraser.lastWith(group));
             }
         }
+        // A durable store outlives an emptied data directory.
+        newest.groups().stream()
+                .filter(group -> group.since() > entered.epoch())
+                .forEach(group -> ahead.put(group.id(), newest));
         return entered.groups().stream()
                 .filter(group -> !newest.hasRemoved(group.id()))
                 .toList();
@@ -140,7 +144,8 @@ public final class GroupOpener {
 
     private SnapshotStore snapshots(GroupDefinition group) throws IOException {
         return SnapshotStore.open(
-                host.disk().snapshots(group.id()), new StoreCheckpoints(host.cluster(), group.id(), host.self()));
+                host.disk().snapshots(group.id()),
+                new StoreCheckpoints(host.cluster(), group.id(), host.self(), epochs::hasRemoved));
     }
 
     private LogSetup logSetup(EpochHistory history) {

@@ -398,7 +398,7 @@ public final class HostedGroups {
                     for (GroupHost group : groups.values()) {
                         if (now.group(group.parts.id).isPresent()) {
                             CompletableFuture<Void> unused =
-                                    removed.erased(group.name()).thenRun(group::start);
+                                    removed.storeFree(group.name()).thenRun(group::start);
                         }
                     }
                     node.epochs().entered(now);

@@ -10,6 +10,8 @@ import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,7 @@ final class RemovedGroups {
 
     // All under this.
     private final List<Leaving> leaving = new ArrayList<>();
+    private final Map<String, CompletableFuture<Void>> onTrial = new TreeMap<>();
     private @Nullable Loop loop;
     private boolean closed;
 
@@ -50,7 +53,7 @@ final class RemovedGroups {
                 then -> parts.loop.execute(() -> node.writer().erase(parts.log, then)));
     }
 
-    /** For a group that is stored and was never started. {@code last}: see {@link GroupEraser#lastWith}. */
+    /** For a group that this run has not started. {@code last}: see {@link GroupEraser#lastWith}. */
     synchronized void discard(int id, Configuration last, RecordLog log) {
         add(id, last, CompletableFuture.completedFuture(null), then -> node.writer()
                 .erase(log, then));
@@ -88,6 +91,24 @@ final class RemovedGroups {
                 one.due.complete(null);
             }
         }
+    }
+
+    /** Keeps a new group from starting while a trial uses its store, until the result is run. One trial at a time. */
+    synchronized Runnable lendStore(String name) {
+        CompletableFuture<Void> returned = new CompletableFuture<>();
+        onTrial.put(name, returned);
+        return () -> {
+            synchronized (this) {
+                onTrial.remove(name);
+            }
+            returned.complete(null);
+        };
+    }
+
+    /** Complete when neither a removed group nor a trial uses the store that a new group with this name would get. */
+    synchronized CompletableFuture<Void> storeFree(String name) {
+        CompletableFuture<Void> trial = onTrial.get(name);
+        return trial == null ? erased(name) : CompletableFuture.allOf(trial, erased(name));
     }
 
     /** Complete unless a removed group with this name may still use the store that a new one would get. */

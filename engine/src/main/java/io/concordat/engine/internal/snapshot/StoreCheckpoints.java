@@ -18,6 +18,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ReferenceEquality") // a store is a resource
 public final class StoreCheckpoints implements StoreKeeper {
+    /** In place of the number of a group that is only proposed. Another group may get that number. */
+    public static final int TRIAL = -1;
+
+    private final Pattern ofThisMember;
+    private final IntPredicate removed;
     private final String owner;
     private final String origin;
     private final StoreStreams streams = new StoreStreams();
@@ -51,6 +59,13 @@ public final class StoreCheckpoints implements StoreKeeper {
     private volatile boolean stopped;
 
     public StoreCheckpoints(Bytes cluster, int group, int node) {
+        this(cluster, group, node, other -> false);
+    }
+
+    /** {@code removed}: whether this member has a certificate that the group with a number was removed. */
+    public StoreCheckpoints(Bytes cluster, int group, int node, IntPredicate removed) {
+        this.removed = removed;
+        this.ofThisMember = Pattern.compile(cluster.toHex() + "-(\\d{1,10})-" + Integer.toUnsignedString(node) + "-");
         this.owner =
                 cluster.toHex() + "-" + Integer.toUnsignedString(group) + "-" + Integer.toUnsignedString(node) + "-";
         this.origin = owner + "0";
@@ -99,7 +114,8 @@ public final class StoreCheckpoints implements StoreKeeper {
     }
 
     /** Returns its checkpoints. Reverting would destroy data that is not this member's. */
-    private List<String> requireOwn(DurableStore found) throws IOException {
+    private synchronized List<String> requireOwn(DurableStore found) throws IOException {
+        emptyIfAbandoned(found);
         List<String> names = list(found);
         for (String name : names) {
             if (!name.startsWith(owner)) {
@@ -119,6 +135,21 @@ public final class StoreCheckpoints implements StoreKeeper {
         return names;
     }
 
+    /**
+     * A program finds a store by the name of its group. So it may still hold the data of a removed group with that
+     * name, whose erasure has failed or was lost with the data directory, or the data of a trial.
+     */
+    public void emptyIfAbandoned(DurableStore found) throws IOException {
+        List<String> names = list(found);
+        Matcher first = ofThisMember.matcher(names.isEmpty() ? "" : names.get(0));
+        if (first.lookingAt() && names.stream().allMatch(name -> name.startsWith(first.group()))) {
+            int group = (int) Long.parseLong(first.group(1));
+            if (group == TRIAL || (!first.group().equals(owner) && removed.test(group))) {
+                empty(found, names, first.group() + "0");
+            }
+        }
+    }
+
     private static String describe(String name) {
         String[] parts = name.split("-", -1);
         return parts.length < 4
@@ -126,7 +157,7 @@ public final class StoreCheckpoints implements StoreKeeper {
                 : "node " + parts[2] + " in group " + parts[1] + " of cluster " + parts[0];
     }
 
-    /** Throws unless the machine of the next epoch can continue with {@code next}. Changes nothing. */
+    /** Throws unless the machine of the next epoch can continue with {@code next}. */
     public void requireContinuation(@Nullable DurableStore next) throws IOException {
         DurableStore present = working;
         if (present != null && next != present) {
@@ -266,12 +297,18 @@ public final class StoreCheckpoints implements StoreKeeper {
 
     /** Empties the store of a group that was removed, unless another group has it by now. May be repeated. */
     public void discard(DurableStore used) throws IOException {
+        emptyIfAbandoned(used);
         List<String> names = list(used);
         // Data without a checkpoint is not from any group, and the program deletes the directory in removed().
         boolean unowned = names.isEmpty() && summary(used).bytes() > 0;
         if (unowned || !names.stream().allMatch(name -> name.startsWith(owner))) {
             return;
         }
+        empty(used, names, origin);
+        run("removed", used::removed);
+    }
+
+    private static void empty(DurableStore used, List<String> names, String origin) throws IOException {
         if (names.contains(origin)) {
             run("revert", () -> used.revert(origin));
         }
@@ -280,7 +317,6 @@ public final class StoreCheckpoints implements StoreKeeper {
                 names.stream().sorted(Comparator.comparing(origin::equals)).toList()) {
             run("delete", () -> used.delete(name));
         }
-        run("removed", used::removed);
     }
 
     /** All content of a checkpoint. */

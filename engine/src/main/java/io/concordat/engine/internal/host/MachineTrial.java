@@ -1,0 +1,155 @@
+package io.concordat.engine.internal.host;
+
+import io.concordat.api.DurableStore;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.execution.StoreKeeper;
+import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.engine.internal.group.GroupHost;
+import io.concordat.engine.internal.replica.Replica;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
+import io.concordat.engine.internal.state.FingerprintRule;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Makes the calls with which the machines of a proposed configuration would begin, on states that are thrown away.
+ * After the handover, an exception in one of them would stop every member, with all its groups.
+ */
+final class MachineTrial {
+    private final HostedGroups groups;
+    private final Configuration present;
+    private final Configuration next;
+    private final HostSetup setup;
+
+    /** Confined to the loop on which new groups are tried. */
+    private final Set<String> typesTriedOnAStore = new TreeSet<>();
+
+    /** {@code setup} is that of {@code next}. */
+    MachineTrial(HostedGroups groups, Configuration present, Configuration next, HostSetup setup) {
+        this.groups = groups;
+        this.present = present;
+        this.next = next;
+        this.setup = setup;
+    }
+
+    /** Fails with {@link StartRefused}. */
+    CompletableFuture<Void> run(GroupDefinition group) {
+        GroupDefinition before = present.group(group.id()).orElse(null);
+        GroupHost host = groups.get(before == null ? 0 : group.id());
+        if (host == null) {
+            return CompletableFuture.failedFuture(overtaken());
+        }
+        Replica replica = Objects.requireNonNull(host.current.get());
+        CompletableFuture<Void> tried = new CompletableFuture<>();
+        replica.applier.freezeAt(0, 0, frozen -> {
+            if (frozen == null) {
+                tried.completeExceptionally(new StartRefused(
+                        ErrorCode.NOT_READY, "group " + group.name() + ": its state cannot be frozen"));
+            } else if (group.equals(before) && !group.services().isEmpty() && frozen.own() == null) {
+                tried.complete(null);
+            } else {
+                replica.context.parts().loop("hash").execute(() -> {
+                    try {
+                        if (before == null) {
+                            tryNew(group);
+                        } else {
+                            tryOnState(group, !group.equals(before), replica, frozen);
+                        }
+                        tried.complete(null);
+                    } catch (StartRefused e) {
+                        tried.completeExceptionally(e);
+                    } catch (IOException | RuntimeException | LinkageError | AssertionError e) {
+                        String what = before == null ? " cannot begin: " : " cannot continue on its state: ";
+                        tried.completeExceptionally(
+                                new StartRefused(ErrorCode.USAGE, "group " + group.name() + what + Thrown.describe(e)));
+                    }
+                });
+            }
+        });
+        return tried;
+    }
+
+    private static StartRefused overtaken() {
+        return new StartRefused(ErrorCode.NOT_READY, "another change is under way");
+    }
+
+    private void tryNew(GroupDefinition group) throws IOException, StartRefused {
+        Runnable giveBack = groups.removed.lendStore(group.name());
+        try {
+            // A quorum may have made the change without this member, so that the group already runs on its store.
+            if (groups.configuration().epoch() != present.epoch()) {
+                throw overtaken();
+            }
+            StoreCheckpoints checkpoints =
+                    new StoreCheckpoints(setup.cluster(), StoreCheckpoints.TRIAL, setup.self(), present::hasRemoved);
+            MachineSource machines = machines(group, checkpoints);
+            DurableStore store = group.services().isEmpty() ? machines.store() : null;
+            checkpoints.requireContinuation(store);
+            if (store == null) {
+                begin(group, machines);
+            } else if (!machines.isOneObject() && isFirstOfItsType(group)) {
+                try {
+                    begin(group, machines);
+                } finally {
+                    checkpoints.emptyIfAbandoned(store);
+                }
+            }
+        } finally {
+            giveBack.run();
+        }
+    }
+
+    /** A trial on a store waits for several syncs, and one change may create hundreds of groups. */
+    private boolean isFirstOfItsType(GroupDefinition group) {
+        return next.typeOf(group).map(typesTriedOnAStore::add).orElse(true);
+    }
+
+    private void begin(GroupDefinition group, MachineSource machines) {
+        GroupMachine opened =
+                GroupMachine.empty(ReplicaStart.context(setup, group.id()), setup.limits(), setup.settings(), machines);
+        // A single object would keep the effect in its fields, and only at the members that were asked.
+        if (!machines.isOneObject()) {
+            opened.tryFloor(next.floorOf(group), null);
+        }
+    }
+
+    private void tryOnState(GroupDefinition group, boolean changed, Replica replica, FrozenGroup frozen)
+            throws IOException {
+        MachineSource machines = machines(group, StoreKeeper.NONE);
+        StoreCheckpoints checkpoints = replica.context.store().checkpoints();
+        DurableStore store = group.services().isEmpty() || checkpoints.inUse() ? machines.store() : null;
+        if (store != null || checkpoints.inUse()) {
+            // A store has one working state, so no second machine can be opened on it.
+            checkpoints.requireContinuation(store);
+        } else if (!changed && machines.isOneObject()) {
+            // A machine that was passed as one object must not be opened while it runs.
+            long unused = frozen.ownFingerprint(FingerprintRule.PRESENT);
+        } else {
+            GroupMachine opened = GroupMachine.continuing(
+                    frozen, ReplicaStart.context(setup, group.id()), setup.limits(), setup.settings(), machines);
+            if (changed && !machines.isOneObject()) {
+                String running = MachineSource.version(
+                        group.name(),
+                        ReplicaStart.group(replica.context.setup(), group.id()).machines());
+                opened.tryFloor(next.floorOf(group), running);
+            }
+        }
+    }
+
+    private MachineSource machines(GroupDefinition group, StoreKeeper keeper) {
+        return new MachineSource(
+                ReplicaStart.group(setup, group.id()).machines(), new MachineCalls(group.name()), true, keeper);
+    }
+}
