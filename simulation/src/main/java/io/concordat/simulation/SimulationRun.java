@@ -148,7 +148,10 @@ final class SimulationRun {
             progress.afterFaults();
         }
         main.recover();
-        faults.changes().ifPresent(main::changeOnceMore);
+        faults.changes().ifPresent(changes -> {
+            List.copyOf(ofOtherGroups).forEach(client -> new Healing(cluster, List.of(client)).serveBeforeLastChange());
+            main.changeOnceMore(changes);
+        });
         Configuration last = cluster.epochs.newest();
         ofOtherGroups.stream()
                 .filter(client -> last.hasRemoved(client.group()))

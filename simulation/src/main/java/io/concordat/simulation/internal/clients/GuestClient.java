@@ -14,12 +14,14 @@ import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.simulation.internal.world.ByzantineAssignment;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A client whose keys the administrator enrols and revokes. It continues with a revoked key, over connections that stay
- * open, so the replicas themselves must refuse it. Once its key is restricted, it also tries to read.
+ * open, so the replicas themselves must refuse it. It tries to read and write in every group that
+ * exists when it gets a key, whatever its rights are.
  */
 public final class GuestClient {
     public static final String NAME = "guest";
@@ -31,11 +33,6 @@ public final class GuestClient {
     private final int machine;
     private final RandomSource random;
     private @Nullable Incarnation incarnation;
-    private @Nullable ClientSession session;
-    private @Nullable Bytes own;
-    /** The last one that restricts that key. Without the key, a later one lets it do no more. */
-    private @Nullable Configuration restricted;
-
     private long commands;
     private boolean stopped;
 
@@ -53,9 +50,7 @@ public final class GuestClient {
     }
 
     private void follow(Configuration configuration) {
-        if (own != null && configuration.rights(own).isPresent()) {
-            restricted = configuration;
-        }
+
         Signer key = key(cluster, configuration.epoch());
         if (stopped || !configuration.membership().clientKeys().contains(key.publicKey())) {
             return;
@@ -63,43 +58,65 @@ public final class GuestClient {
         end();
         Incarnation next = new Incarnation(machine, (int) configuration.epoch(), NAME);
         incarnation = next;
-        session = null;
-        own = key.publicKey();
-        tick(next, cluster.newClient(next, key, SimulatedCluster.GROUP, random), key.publicKey());
+        tick(
+                next,
+                configuration.groups().stream()
+                        .map(group -> new Visit(next, key, group.id()))
+                        .toList());
     }
 
-    private void tick(Incarnation of, ClusterClient client, Bytes key) {
+    private void tick(Incarnation of, List<Visit> visits) {
         cluster.time.after(random.between(5, 200) * MILLI, of, Activity.WORKLOAD, () -> {
-            tick(of, client, key);
-            readIfRestricted(of, client, key);
-            ClientSession open = session;
-            CompletableFuture<?> unused;
-            if (open != null && open.usable()) {
-                long id = machine * ByzantineAssignment.COMMANDS_PER_CLIENT + ++commands;
-                unused = open.submit(
-                        new ByteWriter(16)
-                                .u64(id)
-                                .raw(cluster.plan.workload.command().next(random))
-                                .toBytes(),
-                        TIMEOUT);
-            } else if (random.chance(0.2)) {
-                unused = client.openSession(TIMEOUT, TIMEOUT).thenAccept(opened -> session = opened);
-            }
+            tick(of, visits);
+            visits.get(random.below(visits.size())).request();
         });
     }
 
-    private void readIfRestricted(Incarnation of, ClusterClient client, Bytes key) {
-        Configuration now = restricted;
-        if (now != null && now.rights(key).isPresent()) {
-            Bytes query = cluster.plan.workload.query().next(random);
-            CompletableFuture<?> unused = client.query(query, TIMEOUT).thenAccept(outcome -> {
+    /** The use of one group with one key. */
+    private final class Visit {
+        private final Incarnation process;
+        private final Bytes key;
+        private final int group;
+        private final ClusterClient client;
+        private @Nullable ClientSession session;
+
+        Visit(Incarnation process, Signer signer, int group) {
+            this.process = process;
+            this.key = signer.publicKey();
+            this.group = group;
+            this.client = cluster.newClient(process, signer, group, random);
+            openSession();
+        }
+
+        private void openSession() {
+            CompletableFuture<?> unused = client.openSession(TIMEOUT, TIMEOUT).thenAccept(opened -> session = opened);
+        }
+
+        void request() {
+            judge(client.query(cluster.plan.workload.query().next(random), TIMEOUT), false);
+            ClientSession open = session;
+            if (open != null && open.usable()) {
+                long id = machine * ByzantineAssignment.COMMANDS_PER_CLIENT + ++commands;
+                Bytes command = new ByteWriter(16)
+                        .u64(id)
+                        .raw(cluster.plan.workload.command().next(random))
+                        .toBytes();
+                judge(open.submit(command, TIMEOUT), true);
+            } else if (random.chance(0.2)) {
+                openSession();
+            }
+        }
+
+        private void judge(CompletableFuture<Outcome> sent, boolean writing) {
+            Configuration inForce = cluster.decisions.configuration(cluster.epochs.inForce());
+            CompletableFuture<?> unused = sent.thenAccept(outcome -> {
                 if (outcome instanceof Outcome.Reply) {
                     // In an event of its own, because a future would swallow the violation.
                     cluster.time.after(
                             0,
-                            of,
+                            process,
                             Activity.WORKLOAD,
-                            () -> cluster.decisions.answered(now, SimulatedCluster.GROUP, key));
+                            () -> cluster.decisions.served(inForce, group, key, writing));
                 }
             });
         }

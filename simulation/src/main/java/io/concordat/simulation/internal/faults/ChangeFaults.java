@@ -79,8 +79,7 @@ public final class ChangeFaults {
 
     private void ask(SimulatedAdministrator administrator) {
         begun = true;
-        List<ChangeKind> kinds = cluster.changes.kinds();
-        ChangeKind kind = kinds.get(random.below(kinds.size()));
+        ChangeKind kind = nextKind();
         context.asks(kind);
         crashes.aimAtNext(crashChance);
         Duration timeout = Duration.ofMillis(random.between(1_000, 6_000)).plusNanos(50 * cluster.plan.delayNanos);
@@ -108,6 +107,15 @@ public final class ChangeFaults {
         if (random.chance(0.1)) {
             context.later(0, 60, administrator::kill);
         }
+    }
+
+    private ChangeKind nextKind() {
+        List<ChangeKind> ofTenants = cluster.changes.ofTenants();
+        if (!ofTenants.isEmpty() && cluster.epochs.newest().groups().size() == 1 && random.chance(0.7)) {
+            return ChangeKind.ADD_GROUP;
+        }
+        List<ChangeKind> kinds = !ofTenants.isEmpty() && random.chance(0.4) ? ofTenants : cluster.changes.kinds();
+        return kinds.get(random.below(kinds.size()));
     }
 
     /** A change that was sent may still take effect. */

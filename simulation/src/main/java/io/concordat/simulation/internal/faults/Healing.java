@@ -140,6 +140,16 @@ public final class Healing {
         await("task-at-the-leader", () -> tasks.runAtLeaders(group), () -> "a leader runs no task; " + describe());
     }
 
+    /** A further change would give the group new replicas, and hide that the present ones serve nobody. */
+    public void serveBeforeLastChange() {
+        served = 0;
+        request(clients.get(0), false);
+        await(
+                "fresh-requests-served",
+                () -> served > 0 || cluster.epochs.newest().hasRemoved(group),
+                () -> "group " + group + " answers no read; " + describe());
+    }
+
     /** The cluster still accepts a change, and all members and clients follow it. */
     public void changeOnceMore(ChangeFaults changes) {
         CompletableFuture<?> done = changes.last();
@@ -364,7 +374,7 @@ public final class Healing {
         Consumer<Outcome> then = outcome -> {
             if (outcome instanceof Outcome.Reply) {
                 served++;
-            } else {
+            } else if (!cluster.epochs.newest().hasRemoved(group)) {
                 time.after(100 * MILLI, null, Activity.WORKLOAD, () -> request(client, write));
             }
         };

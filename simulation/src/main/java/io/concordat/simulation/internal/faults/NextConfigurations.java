@@ -94,35 +94,50 @@ final class NextConfigurations {
                 .withSetting("raft.max-clock-drift", Long.toString(SeededSettings.MAX_DRIFT_PPM));
     }
 
-    /** The guest loses its right to write, or it loses its key, gets a new one, or both. */
+    /** The guest loses some of its rights, or it loses its key, gets a new one, or both. */
     private Configuration client(Configuration present) {
         List<EnrolledClient> clients = new ArrayList<>(present.clients());
         for (EnrolledClient client : clients) {
             // A right is never given back: the invariants would miss the numbers of the refused commands.
             if (client.name().equals(GuestClient.NAME)
-                    && present.rights(client.key()).isEmpty()
+                    && !rightsOf(client, present).isEmpty()
                     && present.revision() >= RightsTable.REVISION
-                    && random.chance(0.5)) {
-                return present.withRights(client.key(), withoutWriting(present));
+                    && random.chance(0.6)) {
+                return present.withRights(client.key(), fewer(rightsOf(client, present)));
             }
         }
         boolean revoked = clients.removeIf(client -> client.name().equals(GuestClient.NAME));
-        if (!revoked || random.chance(0.5)) {
-            clients.add(new EnrolledClient(
-                    GuestClient.NAME, GuestClient.key(cluster, present.epoch()).publicKey(), false));
+        if (revoked && random.chance(0.5)) {
+            return present.withClients(clients);
         }
-        return present.withClients(clients);
+        EnrolledClient guest = new EnrolledClient(
+                GuestClient.NAME, GuestClient.key(cluster, present.epoch()).publicKey(), false);
+        clients.add(guest);
+        Configuration next = present.withClients(clients);
+        return present.revision() >= RightsTable.REVISION && present.groups().size() > 1 && random.chance(0.8)
+                ? next.withRights(
+                        guest.key(),
+                        rightsOf(guest, next).stream()
+                                .filter(right -> random.chance(0.5))
+                                .toList())
+                : next;
     }
 
-    private List<Right> withoutWriting(Configuration present) {
-        String own = Configurations.name(SimulatedCluster.GROUP);
-        return any(List.of(
-                List.of(Right.read(own, "")),
-                List.of(Right.write(Right.EVERY_GROUP, "other")),
-                present.groups().stream()
-                        .filter(group -> !group.name().equals(own))
-                        .map(group -> Right.write(group.name(), ""))
-                        .toList()));
+    private static List<Right> rightsOf(EnrolledClient client, Configuration present) {
+        return present.rights(client.key()).orElseGet(() -> present.groups().stream()
+                .map(group -> Right.write(group.name(), ""))
+                .toList());
+    }
+
+    /** One right ends, or becomes one that allows none of the simulator's commands. */
+    private List<Right> fewer(List<Right> rights) {
+        List<Right> left = new ArrayList<>(rights);
+        Right lost = left.remove(random.below(left.size()));
+        left.addAll(any(List.of(
+                List.of(),
+                List.of(Right.read(lost.group(), lost.prefix())),
+                List.of(Right.write(random.chance(0.3) ? Right.EVERY_GROUP : lost.group(), "other")))));
+        return left;
     }
 
     private Configuration learner(Configuration present) {
@@ -239,7 +254,7 @@ final class NextConfigurations {
         }
         List<GroupDefinition> others =
                 present.groups().subList(1, present.groups().size());
-        if (others.isEmpty() || (others.size() < Machines.GROUPS - 1 && random.chance(0.4))) {
+        if (others.isEmpty() || (others.size() < 2 && random.chance(0.4))) {
             return group(present);
         }
         return present.withoutGroups(

@@ -311,12 +311,17 @@ public final class EpochInvariants {
                         + epoch);
     }
 
-    /** A query has got an answer. It was sent when {@code inForce} was, and no later epoch gives a right back. */
-    public void answered(Configuration inForce, int group, Bytes clientKey) {
+    /**
+     * A request has got a reply. It was sent when {@code inForce} was, and no later epoch gives a right back. The epoch
+     * in which the group runs plays no part here, because the group may have missed a change.
+     */
+    public void served(Configuration inForce, int group, Bytes clientKey, boolean writing) {
         checks.require(
-                mayUseAll(inForce, clientKey, group, false),
+                inForce.hasRemoved(group)
+                        || (enrols(inForce, clientKey) && mayUseAll(inForce, clientKey, group, writing)),
                 "rights-are-kept",
-                () -> "a query is answered for a key that may not read since epoch " + inForce.epoch());
+                () -> "group " + group + " serves a key that may not " + (writing ? "write" : "read")
+                        + " there in epoch " + inForce.epoch());
     }
 
     /** The simulator's machine tells no names, so each request needs a right to the whole group. */

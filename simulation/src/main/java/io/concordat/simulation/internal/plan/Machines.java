@@ -11,10 +11,10 @@ import io.concordat.simulation.internal.cpu.Load;
  */
 public record Machines(int nodes, int clients, int groups, int others) {
     /** At one time. */
-    public static final int GROUPS = 3;
+    public static final int GROUPS = 6;
 
     /** Numbers of groups are not used again, so a seed that removes groups needs more of them. */
-    public static final int GROUP_NUMBERS = 8;
+    public static final int GROUP_NUMBERS = 10;
 
     public static final int ADMINISTRATORS = 2;
 

@@ -4,6 +4,7 @@ import io.concordat.change.internal.Revisions;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a seed chooses about changes of its cluster.
@@ -12,21 +13,24 @@ import java.util.List;
  * @param groups in epoch 0
  * @param idleGroups whether the groups beside group 0 have no load during the faults
  * @param revision of the engine in epoch 0; below the newest only where an administrator may upgrade
+ * @param ofTenants kinds that concern only some groups, and are asked for more often; empty in some seeds
  */
-public record SeededChanges(List<ChangeKind> kinds, int groups, boolean idleGroups, int revision) {
+public record SeededChanges(
+        List<ChangeKind> kinds, int groups, boolean idleGroups, int revision, List<ChangeKind> ofTenants) {
     /** A random source of its own, so that a seed without changes is the same run whether or not they are allowed. */
     private static final long OWN_SEED = 0x6368616E676573L;
 
     private static final int FEW_KINDS = 4;
+    private static final int GROUPS_WITH_ONE_TURN = 3;
 
     public static SeededChanges draw(SimulationPlan plan, long seed) {
         RandomSource random = new SeededRandom(seed ^ OWN_SEED);
         if (plan.load != null) {
-            return new SeededChanges(List.of(), plan.load.groups(), true, Revisions.NEWEST);
+            return new SeededChanges(List.of(), plan.load.groups(), true, Revisions.NEWEST, List.of());
         }
         List<ChangeKind> allowed = plan.possibleChanges();
         if (allowed.isEmpty() || (random.chance(0.25) && !plan.changesInEverySeed)) {
-            return new SeededChanges(List.of(), 1, false, Revisions.NEWEST);
+            return new SeededChanges(List.of(), 1, false, Revisions.NEWEST, List.of());
         }
         double share = allowed.size() < FEW_KINDS ? 1 : random.between(20, 100) / 100.0;
         List<ChangeKind> kinds =
@@ -34,11 +38,16 @@ public record SeededChanges(List<ChangeKind> kinds, int groups, boolean idleGrou
         kinds = kinds.isEmpty() ? allowed : kinds;
         return new SeededChanges(
                 kinds,
-                plan.oneElectionTurn ? Machines.GROUPS : random.chance(0.4) ? 2 : 1,
+                plan.oneElectionTurn ? GROUPS_WITH_ONE_TURN : random.chance(0.4) ? 2 : 1,
                 random.chance(0.4),
                 kinds.contains(ChangeKind.NEW_VERSION) && random.chance(0.5)
                         ? Revisions.OLDEST + random.below(Revisions.NEWEST - Revisions.OLDEST)
-                        : Revisions.NEWEST);
+                        : Revisions.NEWEST,
+                allowed.contains(ChangeKind.ADD_GROUP) && random.chance(0.9)
+                        ? Stream.of(ChangeKind.ADD_GROUP, ChangeKind.CHANGE_CLIENT)
+                                .filter(allowed::contains)
+                                .toList()
+                        : List.of());
     }
 
     public boolean any() {
