@@ -45,6 +45,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -57,6 +58,9 @@ import org.slf4j.Logger;
  * peers and clients. Production and simulator use the same class. Thread-safe.
  */
 public final class ReplicaHost implements AutoCloseable {
+    /** Just below the five seconds that a transfer of leadership may take. */
+    private static final long TRANSFER_MILLIS = 4_900;
+
     private static final Logger LOG = Logs.of(ReplicaHost.class);
     private static final Duration REPLICAS_STOP = Duration.ofSeconds(10);
     private static final Duration DISK_CLOSES = Duration.ofSeconds(60);
@@ -215,7 +219,19 @@ public final class ReplicaHost implements AutoCloseable {
     public CompletableFuture<GroupStatus> transferLeadership(int group, int node) {
         CompletableFuture<Void> over = new CompletableFuture<>();
         replica(group).transferLeadership(node, () -> over.complete(null));
-        return over.thenApplyAsync(nothing -> status(group), ChangeFeed.LISTENERS);
+        CompletableFuture<Boolean> late =
+                new CompletableFuture<Boolean>().completeOnTimeout(true, TRANSFER_MILLIS, TimeUnit.MILLISECONDS);
+        return over.thenComposeAsync(nothing -> statusWithLeader(group, late), ChangeFeed.LISTENERS);
+    }
+
+    /** A transfer ends with the election, but a status names the new leader only once it has reported a commit. */
+    private CompletableFuture<GroupStatus> statusWithLeader(int group, CompletableFuture<?> late) {
+        GroupStatus now = status(group);
+        if (now.leader() != 0 || late.isDone() || failed() || now.role().equals("closed")) {
+            return CompletableFuture.completedFuture(now);
+        }
+        Executor soon = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, ChangeFeed.LISTENERS);
+        return CompletableFuture.completedFuture(group).thenComposeAsync(same -> statusWithLeader(same, late), soon);
     }
 
     /**

@@ -8,6 +8,8 @@ import io.concordat.api.Group;
 import io.concordat.client.MemberAddress;
 import io.concordat.error.StartRefused;
 import io.concordat.etcd.RawClient.Exchange;
+import io.concordat.etcd.internal.wire.Concurrency.LockRequest;
+import io.concordat.etcd.internal.wire.Concurrency.LockResponse;
 import io.concordat.etcd.internal.wire.Envoy.RateLimitRequest;
 import io.concordat.etcd.internal.wire.Envoy.RateLimitResponse;
 import io.concordat.etcd.internal.wire.Kv.Done;
@@ -239,6 +241,10 @@ class ClusterTest {
         nodes.remove(3).crash();
         String noLeader = "UNAVAILABLE etcdserver: no leader";
         assertThat(strict.nextText()).isEqualTo(noLeader);
+        Exchange<LockResponse> lock = client.call(
+                "v3lockpb.Lock/Lock",
+                LockRequest.newBuilder().setName(Texts.bytes("lock")).build(),
+                LockResponse.getDefaultInstance());
         assertThat(client.put("key: 'refused'")).isEqualTo(noLeader);
         assertThat(client.range("key: 'k' serializable: true")).endsWith("count: 1");
         assertThat(GatewayTest.post(port(1), "/health", null)).isEqualTo("503 {'health':'false'}");
@@ -250,9 +256,10 @@ class ClusterTest {
         RawClient restarted = client(2);
         assertThat(whenAvailable(() -> restarted.range("key: 'k' serializable: true")))
                 .endsWith("count: 1");
+        assertThat(lock.nextText()).as("a lock waits for the next leader").contains("key: 'lock/");
         client.grant(1, 2);
         restarted.put("key: 'k' lease: 1");
-        assertThat(patient.nextText()).contains("mod_revision: 3");
+        assertThat(patient.nextText()).contains("mod_revision: 4");
         assertThat(patient.nextText()).contains("type: DELETE");
     }
 

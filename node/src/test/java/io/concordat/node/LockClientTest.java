@@ -14,6 +14,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.services.ServiceCatalog;
+import io.concordat.services.lock.CountingSemaphore;
 import io.concordat.services.lock.FencedResource;
 import io.concordat.services.lock.FencedResource.StaleFenceException;
 import io.concordat.services.lock.HeldLock;
@@ -23,6 +24,7 @@ import io.concordat.services.lock.LockMessages.LockNeed;
 import io.concordat.services.lock.LockMessages.LockQuery;
 import io.concordat.services.lock.LockOptions;
 import io.concordat.services.lock.LockRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +74,26 @@ class LockClientTest {
             assertThatThrownBy(() -> store.use(next.fence() - 1, rows -> rows.add("late")))
                     .isInstanceOf(StaleFenceException.class);
         }
+    }
+
+    @Test
+    void everyCallOfOneThreadTakesPermitsOfACountingSemaphore() {
+        CountingSemaphore semaphore = locks.semaphore("s", 4);
+        HeldLock one = semaphore.acquire();
+        HeldLock two = semaphore.acquire(2);
+        assertThat(semaphore.tryAcquire(2, Duration.ZERO)).isEmpty();
+        assertThat(semaphore.tryAcquire()).isPresent();
+        assertThat(semaphore.tryAcquire()).isEmpty();
+        assertThat(locks.tryAcquire(LockRequest.permits("s", 1, 4).within(Duration.ZERO)))
+                .isEmpty();
+
+        CompletableFuture<HeldLock> three = semaphore.acquireAsync(3);
+        CompletableFuture.runAsync(one::close).join();
+        assertThat(three).isNotDone();
+        two.close();
+        assertThat(three.join().fence()).isGreaterThan(two.fence());
+        assertThatThrownBy(() -> semaphore.acquire(5)).hasMessage("5 permits of 4");
+        assertThatThrownBy(() -> locks.semaphore("s", 0)).hasMessageContaining("at least 1 permit");
     }
 
     /** The group would end the session, and with it the lock, while this client still counts on it. */

@@ -107,6 +107,23 @@ class SilentHostsTest {
         assertThat(client.listenedThrough()).isGreaterThanOrEqualTo(script.cluster.invariants.feed.newestChange());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aFirstRequestWithoutATimeoutOutlastsAFailover(String protocol) {
+        start(protocol, 1);
+        LockOptions hasty = LockOptions.DEFAULTS.withTimeout(Duration.ofMillis(100));
+        LockClient connected = new LockClient(cluster.client(0), hasty);
+        cluster.await(connected.acquireAsync(LockRequest.exclusive("earlier")));
+
+        cluster.world.network.silence(leader(0));
+        CompletableFuture<HeldLock> first = connected.acquireAsync(LOCK);
+        CompletableFuture<HeldLock> withoutSession =
+                new LockClient(cluster.client(0), hasty).acquireAsync(LockRequest.exclusive("y"));
+
+        assertThat(cluster.await(first).isHeld()).isTrue();
+        assertThat(cluster.await(withoutSession).isHeld()).isTrue();
+    }
+
     @Test
     void aWaiterFollowsAlthoughOtherSessionsKeepItsClientBusy() {
         start("raft", 1);

@@ -58,15 +58,24 @@ final class Acquisition {
     /** Cancelling the result leaves the queue. */
     CompletableFuture<HeldLock> start() {
         session.waitsFor(result);
-        ask(timeToAnswer());
+        Duration usual = timeToAnswer();
+        // A caller without a timeout waits through a failover, but learns soon that the cluster is down.
+        Duration failover = left(Durations.nanos(session.options().session()));
+        ask(wait == LockCommand.FOR_EVER && failover.compareTo(usual) > 0 ? failover : usual, usual);
         return result;
     }
 
-    private void ask(Duration timeout) {
+    private void askAgain() {
+        Duration rest = restOfWait();
+        ask(rest, rest);
+    }
+
+    /** {@code inOutage} applies if no quorum accepts connections, unless the request has a positive timeout. */
+    private void ask(Duration timeout, Duration inOutage) {
         number = session.nextAcquisition();
         LockCommand command = new LockCommand.Acquire(
                 request.key(), owner, request.need(), session.askedTtl().toNanos(), wait, number);
-        CompletableFuture<LockReply> sent = session.send(command, timeout, wait > 0 ? left(wait) : timeout);
+        CompletableFuture<LockReply> sent = session.send(command, timeout, wait > 0 ? left(wait) : inOutage);
         CompletableFuture<?> unused = sent.whenComplete((reply, failure) -> {
             if (failure == null) {
                 answered(reply);
@@ -89,7 +98,7 @@ final class Acquisition {
         }
         if (!missedTurn) {
             missedTurn = true;
-            ask(restOfWait());
+            askAgain();
             return true;
         }
         LOG.warn(
@@ -97,7 +106,7 @@ final class Acquisition {
                         + " repeats, choose a longer lease than {}.",
                 request.name(),
                 session.options().ttl());
-        Futures.whenDone(result, session.after(session.options().retryDelay(), () -> ask(restOfWait()))::cancel);
+        Futures.whenDone(result, session.after(session.options().retryDelay(), this::askAgain)::cancel);
         return true;
     }
 

@@ -95,8 +95,8 @@ public final class LockClient implements AutoCloseable {
 
     /**
      * Waits in the queue without a limit, also through a failover. Throws {@link LockFailedException}: with LOCK_BUSY
-     * when interrupted, with NO_QUORUM or TIMEOUT if the cluster does not take the request within {@link
-     * LockOptions#timeout}.
+     * when interrupted, with NO_QUORUM or TIMEOUT if the cluster does not take the request. The cluster gets the life
+     * of a session for that, at least 30 s, but only {@link LockOptions#timeout} if no quorum accepts connections.
      */
     public HeldLock acquire(String name) {
         return acquire(LockRequest.exclusive(name));
@@ -262,6 +262,14 @@ public final class LockClient implements AutoCloseable {
      */
     public Lock asLock(String name) {
         return new ThreadLock(this, name, threadHolds);
+    }
+
+    /**
+     * The semaphore {@code name}, in which every call takes permits of its own. All its users must name the same {@code
+     * size}, including those of {@link LockRequest#permits}.
+     */
+    public CountingSemaphore semaphore(String name, int size) {
+        return new CountingSemaphore(this, name, size);
     }
 
     /** One page of locks, holders and waiters. Linearizable. */

@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
  * @param renewalPeriod between renewals; well below {@code ttl}, so that some may fail
  * @param retryCount attempts after a renewal has failed, before the next period
  * @param retryDelay before each of them
- * @param timeout for each command, but for an acquisition that has a positive timeout of its own
+ * @param timeout for each command, except an acquisition with a positive timeout of its own. One without a timeout
+ *     waits longer if a quorum accepts connections
  * @param drift by how much this machine's monotonic clock and a leader's may differ, as a fraction; leases are taken to
  *     be shorter by it
  */

@@ -23,7 +23,10 @@ public record LockRequest(String name, LockNeed need, @Nullable Duration timeout
         return new LockRequest(name, LockNeed.SHARED, null, null);
     }
 
-    /** {@code permits} of the semaphore's {@code of}, on which all its users must agree. */
+    /**
+     * {@code permits} of the semaphore's {@code of}, on which all its users must agree. Like every request it is
+     * reentrant: an owner that asks again takes no further permit. {@link LockClient#semaphore} counts every call.
+     */
     public static LockRequest permits(String name, int permits, int of) {
         return new LockRequest(name, LockNeed.permits(permits, of), null, null);
     }

@@ -48,7 +48,10 @@ final class AdminRequests {
                 return;
             }
             replica.loop.schedule(LONGEST_TRANSFER_NANOS, () -> over.complete(null));
-            replica.guarded(() -> request(new AdminRequest.TransferLeadership(node), outcome -> over.complete(null)));
+            // The step that answers may also change the role, and the status must show that first.
+            replica.guarded(() -> request(
+                    new AdminRequest.TransferLeadership(node),
+                    outcome -> replica.postAlways(() -> over.complete(null))));
         });
     }
 

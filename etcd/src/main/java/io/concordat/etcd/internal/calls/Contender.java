@@ -20,6 +20,7 @@ import io.concordat.etcd.internal.wire.Watch.WatchRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +73,7 @@ final class Contender {
                         .setRequestRange(RangeRequest.newBuilder().setKey(key).setKeysOnly(true)))
                 .addSuccess(RequestOp.newBuilder().setRequestRange(holder(name).setKeysOnly(true)))
                 .build();
-        then(kv.shortTxn(txn), entered -> {
+        then(execute(txn, held::isDone), entered -> {
             KeyValue own = entered.getResponses(1).getResponseRange().getKvs(0);
             boolean first = entered.getResponses(2)
                     .getResponseRange()
@@ -94,6 +95,10 @@ final class Contender {
         });
     }
 
+    private CompletableFuture<TxnResponse> execute(TxnRequest txn, BooleanSupplier givenUp) {
+        return FailoverRetry.run(kv.caller.store.loop, () -> kv.shortTxn(txn), givenUp);
+    }
+
     private void then(CompletableFuture<TxnResponse> step, Consumer<TxnResponse> next) {
         Stages.whenDone(step.thenAccept(next), (result, error) -> {
             if (error != null) {
@@ -112,7 +117,7 @@ final class Contender {
                 .addCompare(createdAt(own.getKey(), own.getCreateRevision()))
                 .addSuccess(RequestOp.newBuilder().setRequestRange(ahead))
                 .build();
-        CompletableFuture<TxnResponse> looked = kv.shortTxn(txn).exceptionally(thrown -> {
+        CompletableFuture<TxnResponse> looked = execute(txn, held::isDone).exceptionally(thrown -> {
             throw Stages.errorOf(thrown).inRunningCall();
         });
         then(looked, found -> {
@@ -182,6 +187,6 @@ final class Contender {
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(own.getKey())))
                 .build();
-        CompletableFuture<TxnResponse> unused = kv.shortTxn(txn);
+        CompletableFuture<TxnResponse> unused = execute(txn, () -> false);
     }
 }

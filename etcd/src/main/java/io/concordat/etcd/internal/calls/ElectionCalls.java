@@ -30,7 +30,8 @@ import java.util.function.Function;
 
 /** Locks and elections. A lock is an election without a value. */
 final class ElectionCalls {
-    private static final long DEFAULT_LEASE_SECONDS = 60;
+    private static final LeaseGrantRequest DEFAULT_LEASE =
+            LeaseGrantRequest.newBuilder().setTTL(60).build();
 
     private final KvCalls kv;
     private final LeaseCalls leases;
@@ -64,9 +65,7 @@ final class ElectionCalls {
         CompletableFuture<CampaignResponse> held = new CompletableFuture<>();
         CompletableFuture<Long> lease = request.getLease() != 0
                 ? CompletableFuture.completedFuture(request.getLease())
-                : leases.grant(LeaseGrantRequest.newBuilder()
-                                .setTTL(DEFAULT_LEASE_SECONDS)
-                                .build())
+                : FailoverRetry.run(kv.caller.store.loop, () -> leases.grant(DEFAULT_LEASE), held::isDone)
                         .thenApply(LeaseGranted::getID);
         CompletableFuture<R> result = asEtcd(lease.thenCompose(id -> {
             new Contender(kv, hub, request.getName(), held).enter(id, request.getValue());

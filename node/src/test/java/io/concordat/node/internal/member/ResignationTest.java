@@ -1,6 +1,7 @@
 package io.concordat.node.internal.member;
 
 import static io.concordat.node.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.GroupStatus;
 import io.concordat.api.Node;
@@ -25,6 +26,20 @@ class ResignationTest {
                     GroupStatus now = moved.status("g");
                     return now.term() >= before + 2 && now.leader() != 0 && now.leader() != moved.id();
                 });
+            }
+        }
+    }
+
+    @Test
+    void theStatusAfterATransferNamesALeader() throws Exception {
+        try (TestCluster cluster = TestCluster.raft(3).host("g", Tally::new).start()) {
+            int leader = cluster.leader("g");
+            for (int i = 0; i < 5; i++) {
+                leader = cluster.node(leader)
+                        .transferLeadership("g", leader % 3 + 1)
+                        .join()
+                        .leader();
+                assertThat(leader).isNotZero();
             }
         }
     }
