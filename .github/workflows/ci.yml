@@ -31,7 +31,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, bugs, seeds, jackson]
+        part: [tests, bugs, seeds, jackson, examples]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5

@@ -14,6 +14,7 @@ import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockOptions;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -192,8 +193,10 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
                 Thread worker = new Thread(() -> {
                     try {
                         work(board, name, files);
-                    } catch (Exception e) {
-                        System.out.println(name + " has stopped: " + e);
+                    } catch (InterruptedException | ClosedByInterruptException e) {
+                        System.out.println(name + " has stopped");
+                    } catch (IOException e) {
+                        System.out.println(name + " has failed: " + e);
                     }
                 });
                 worker.start();

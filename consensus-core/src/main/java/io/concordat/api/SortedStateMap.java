@@ -2,6 +2,7 @@ package io.concordat.api;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.runtime.internal.ReadableState;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,9 @@ public final class SortedStateMap<K, V> {
         this.values = new CheckedCodec<>(values, "the map '" + name + "'");
         if (prefix.isEmpty() || prefix.length() > 127) {
             throw new IllegalArgumentException("a map's name has 1 to 127 bytes, not '" + name + "'");
+        }
+        if (this.state instanceof ReadableState inTest) {
+            inTest.holdsMap(name, keys::decode, this.values::decodeStored);
         }
     }
 

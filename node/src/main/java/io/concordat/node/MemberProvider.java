@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Hosts a member of a cluster inside a program. */
 public final class MemberProvider implements NodeProvider {
@@ -60,6 +61,10 @@ public final class MemberProvider implements NodeProvider {
             throws StartRefused {
         try {
             ConfigKeys.checkAlone(settings);
+            if (home == null && settings.containsKey("log.store")) {
+                LoggerFactory.getLogger(MemberProvider.class)
+                        .warn("log.store has no effect in memory. Use Concordat.node(directory) to keep the data.");
+            }
             return new SingleMember(home, machines, Settings.of(settings), failed).start(null);
         } catch (ConfigRefused | MachineFailure | IOException e) {
             throw HostedNode.refused(e);

@@ -204,7 +204,10 @@ final class TypeCheck {
         }
         if (reader instanceof UnsupportedTypeDeserializer
                 || (reader instanceof BeanDeserializerBase bean && !restores(bean, type.getRawClass()))) {
-            throw refusal(path, type, "it cannot be built from stored values; use a record");
+            throw refusal(
+                    path,
+                    type,
+                    "it cannot be built from stored values; use a record (in Kotlin, a data class with @JvmRecord)");
         }
     }
 

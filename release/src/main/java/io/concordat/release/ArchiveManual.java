@@ -21,6 +21,8 @@ public final class ArchiveManual {
     /** These work only inside a clone. */
     private static final List<String> LEFT_OUT = List.of("examples/pom.xml", "examples/run");
 
+    private static final Pattern RUN_OF_EXAMPLE = Pattern.compile("`examples/run [^`]*`");
+
     /** A page at the top of the clone or of a module. */
     private static final Pattern PAGE = Pattern.compile("(?!target/|\\.).*[.]md");
 
@@ -50,6 +52,7 @@ public final class ArchiveManual {
             if (file.toString().endsWith(".md")) {
                 String page = Files.readString(root.resolve(file));
                 page = file.equals(Path.of("README.md")) ? withInstallationOfArchive(root, page) : page;
+                page = RUN_OF_EXAMPLE.matcher(page).replaceAll("$0 in the source tree");
                 Files.writeString(
                         target,
                         CODE_OR_LINK.matcher(page).replaceAll(m -> Matcher.quoteReplacement(relinked(m, file, files))));

@@ -88,6 +88,23 @@ class ApplicationStartTest {
     }
 
     @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void propertiesWithoutAnEffectAreReported(CapturedOutput output) {
+        start(Machines.class, IN_MEMORY, "--concordat.client.timeout=20s", "--concordat.member.directory=d")
+                .close();
+        assertThat(output).contains("concordat.member.directory has no effect").containsOnlyOnce("has no effect");
+        start(
+                        Machines.class,
+                        "--concordat.member.self=a",
+                        "--concordat.client.cluster-file=c",
+                        "--concordat.lock.prefix=p")
+                .close();
+        assertThat(output)
+                .contains(
+                        "member.self has no effect", "client.cluster-file has no effect", "lock.prefix has no effect");
+    }
+
+    @Test
     void aMemberThatFailsWhileTheApplicationStartsLeavesItBroken() {
         try (var context = start(FailsEarly.class, IN_MEMORY)) {
             assertThat(context.getBean(ApplicationAvailabilityBean.class).getLivenessState())

@@ -44,7 +44,7 @@ final class JetcdRun {
                 IntStream.range(0, nodes).mapToObj(i -> port + 10 * i + 3).toList();
         try (JetcdWorkload workload = new JetcdWorkload(args[1].equals("lock"), ports)) {
             RunResult result = new TestRun(plan, workload, new TestRun.Listener() {}).run();
-            RunDirectory.write(result);
+            RunDirectory.write(result, workload.model());
             Map<String, Object> summary = result.summary();
             summary.put(
                     "eventsPerWatcher",

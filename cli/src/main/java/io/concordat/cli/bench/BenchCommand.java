@@ -3,6 +3,7 @@ package io.concordat.cli.bench;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand.ClientCommand;
 import io.concordat.cli.bench.Bench.BenchPlan;
+import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.config.Settings.Units;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
@@ -113,8 +115,14 @@ public final class BenchCommand extends ClientCommand {
                     + " counts as busy (default 1s).")
     private Duration waitForRoom = Duration.ofSeconds(1);
 
+    @Mixin
+    private UnusedOptions unused = new UnusedOptions();
+
     @Override
     public Integer call() throws InterruptedException {
+        boolean local = service.equals("limiter");
+        unused.noteIf(local, "with --service limiter", "--payload", "--rate", "--held", "--waiters", "--wait-for-room");
+        unused.noteIf(!local && rate == 0, "without --rate", "--wait-for-room");
         if (!SERVICES.contains(service)) {
             throw CommandFailed.usage("there is no service '" + service + "' to bench", "one of " + SERVICES);
         }

@@ -4,6 +4,7 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.PathArguments;
+import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
@@ -141,8 +142,16 @@ public final class JepsenCheckCommand extends ResultCommand {
 
     private final Set<String> pages = new HashSet<>();
 
+    @Mixin
+    private UnusedOptions unused = new UnusedOptions();
+
     @Override
     public Integer call() throws InterruptedException {
+        unused.noteIf(
+                checker == CheckerChoice.NATIVE,
+                "without --checker knossos or both",
+                "--knossos-classpath",
+                "--knossos-repository");
         if (model != null && !Models.NAMES.contains(model)) {
             throw CommandFailed.usage("there is no model '" + model + "'", String.join(", ", Models.NAMES));
         }

@@ -6,6 +6,7 @@ import io.concordat.cli.GroupSize;
 import io.concordat.cli.Output;
 import io.concordat.cli.ProtocolName;
 import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.config.Settings.Units;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.OutputDirectory;
@@ -18,6 +19,7 @@ import io.concordat.jepsen.run.RunDirectory;
 import io.concordat.jepsen.run.RunPlan;
 import io.concordat.jepsen.run.RunResult;
 import io.concordat.jepsen.run.TestRun;
+import io.concordat.jepsen.workload.ClusterWorkload;
 import io.concordat.jepsen.workload.ClusterWorkloads;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.Json;
@@ -38,6 +40,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Histories of real clusters. */
@@ -169,15 +172,20 @@ public final class JepsenCommand {
 
         private final CountDownLatch finished = new CountDownLatch(1);
 
+        @Mixin
+        private UnusedOptions unused = new UnusedOptions();
+
         @Override
         public Integer call() throws IOException, InterruptedException {
+            protocol = unused.protocol(protocol, settings.remove("protocol"));
             RunPlan plan = plan();
-            TestRun run = new TestRun(plan, ClusterWorkloads.named(workload), new Progress(plan.time()));
+            ClusterWorkload chosen = ClusterWorkloads.named(workload);
+            TestRun run = new TestRun(plan, chosen, new Progress(plan.time()));
             Thread hook = new Thread(() -> finishEarly(run), "finish-early");
             Runtime.getRuntime().addShutdownHook(hook);
             try {
                 RunResult result = run.run();
-                RunDirectory.write(result);
+                RunDirectory.write(result, chosen.model());
                 output.result(result.summary(), text(result));
                 status = switch (result.validity()) {
                     case VALID -> 0;

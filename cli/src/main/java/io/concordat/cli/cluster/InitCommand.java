@@ -3,6 +3,7 @@ package io.concordat.cli.cluster;
 import io.concordat.cli.GroupSize;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.files.ClusterFile;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.Json;
@@ -64,14 +65,20 @@ public final class InitCommand extends ResultCommand {
             description = "Turn off TLS and, under Raft, signatures. Use it only for measurements.")
     private boolean insecure;
 
+    @Mixin
+    private UnusedOptions unused = new UnusedOptions();
+
     @Override
     public Integer call() throws IOException {
-        String chosen = ClusterFile.protocolName(settings.getOrDefault("protocol", group.protocol));
+        String chosen = unused.protocol(group.protocol, settings.get("protocol"));
         int count = group.nodes != null ? group.nodes : hosts.size() > 1 ? hosts.size() : GroupSize.smallest(chosen);
-        if (!groups.isEmpty()) {
-            settings.put("groups", String.join(",", groups));
+        if (!groups.isEmpty() && settings.put("groups", String.join(",", groups)) != null) {
+            UnusedOptions.note("--set groups", "together with --group");
         }
         ClusterFile made = new ClusterInit(directory, chosen, count, hosts, basePort, settings, insecure).write();
+        if (!made.tls() && Boolean.parseBoolean(settings.get("tls"))) {
+            UnusedOptions.note("--set tls", "together with --insecure");
+        }
         if (!made.tls()) {
             Output.say("WARNING: this cluster is INSECURE. Anyone who reaches its ports can read, write and forge.");
         } else if (!made.signatures()) {

@@ -6,6 +6,7 @@ import io.concordat.cli.ResultCommand;
 import io.concordat.cli.change.JoinCommand;
 import io.concordat.cli.internal.Arguments;
 import io.concordat.cli.internal.PathArguments;
+import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.StartRefused;
 import io.concordat.jepsen.nemesis.ByzantineNode;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -109,6 +111,9 @@ public final class NodeCommand extends ResultCommand {
                     + " other nodes. If you confirm an older copy, acknowledged writes are lost.")
     private boolean acceptMoved;
 
+    @Mixin
+    private UnusedOptions unused = new UnusedOptions();
+
     @Override
     public Integer call() throws StartRefused, IOException {
         if (acceptMoved) {
@@ -150,6 +155,7 @@ public final class NodeCommand extends ResultCommand {
 
     private UnaryOperator<HostSetup> customizer() {
         String kinds = byzantine;
+        unused.noteIf(kinds == null, "without --byzantine", "--unsafe", "--flood-rate");
         if (kinds == null) {
             return UnaryOperator.identity();
         }

@@ -5,6 +5,7 @@ import io.concordat.change.internal.EpochSettings;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.PathArguments;
+import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.internal.log.LogAudit;
 import io.concordat.engine.internal.log.LogAudit.AuditTerms;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -65,6 +67,9 @@ public final class VerifyCommand extends ResultCommand {
                     + " directory has its own copy.")
     private @Nullable Path keys;
 
+    @Mixin
+    private UnusedOptions unused = new UnusedOptions();
+
     @Override
     public Integer call() throws IOException {
         Path known = keys;
@@ -77,10 +82,12 @@ public final class VerifyCommand extends ResultCommand {
             try (InputFile file = InputFile.open(home)) {
                 file.refuseTerminal();
                 ServiceDump dump = ServiceDump.of(file);
+                boolean backup = dump != null || BackupFile.isBackup(file);
+                unused.noteIf(backup, "for a backup, whose origin is therefore not checked", "--keys");
                 if (dump != null) {
                     return dump(dump);
                 }
-                return BackupFile.isBackup(file) ? backup(file) : proofs(file);
+                return backup ? backup(file) : proofs(file);
             }
         }
         ClusterFile cluster = ClusterFile.read(known == null ? home.resolve(ClusterFile.NAME) : known);

@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
+import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
@@ -44,7 +45,7 @@ public final class LimitCommands {
         private @Nullable Long rate;
 
         @Option(names = "--per", paramLabel = "TIME", description = "The period (default 1s).")
-        private Duration per = Duration.ofSeconds(1);
+        private @Nullable Duration per;
 
         @Option(
                 names = "--burst",
@@ -59,10 +60,14 @@ public final class LimitCommands {
                 if (burst != null) {
                     throw CommandFailed.usage("--burst needs --rate", "--rate R --per TIME --burst B");
                 }
+                if (per != null) {
+                    UnusedOptions.note("--per", "without --rate");
+                }
                 return null;
             }
             try {
-                return new RateLimit(tokens, per.toNanos(), burst == null ? tokens : burst);
+                return new RateLimit(
+                        tokens, (per == null ? Duration.ofSeconds(1) : per).toNanos(), burst == null ? tokens : burst);
             } catch (IllegalArgumentException | ArithmeticException e) {
                 throw CommandFailed.usage(String.valueOf(e.getMessage()), "--rate 10 --per 1s --burst 20");
             }

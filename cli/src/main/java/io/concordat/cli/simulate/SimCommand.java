@@ -4,9 +4,11 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.GroupSize;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
 import io.concordat.config.internal.FaultModel;
+import io.concordat.config.internal.HostSettings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigKeys;
 import io.concordat.node.Json;
@@ -205,8 +207,18 @@ public final class SimCommand extends ResultCommand {
             description = "Sign with Ed25519, instead of the cheap keyed hashes that the simulator normally uses.")
     private boolean realSignatures;
 
+    @Mixin
+    private UnusedOptions unused = new UnusedOptions();
+
     @Override
     public Integer call() {
+        group.protocol = unused.protocol(group.protocol, settings.remove("protocol"));
+        unused.noteIf(byzantine == null, "without --byzantine", "--byzantine-nodes");
+        unused.noteIf(!shrink.isZero() && (trace || onlyFaults != null), "with --trace or --only-faults", "--shrink");
+        settings.keySet().stream()
+                .filter(key -> !key.equals(SYNC))
+                .filter(key -> HostSettings.includes(key) || ConfigKeys.OUTSIDE_SETTINGS.contains(key))
+                .forEach(key -> UnusedOptions.note("--set " + key, "in the simulator"));
         Seeds range = Seeds.of(seed, seeds);
         if (trace && range.count() != 1) {
             throw CommandFailed.usage("--trace follows one seed", "--seed S --trace");

@@ -94,7 +94,11 @@ public final class Interpretation {
 
         /** @throws MalformedHistoryException when the history or the initial state does not fit the model */
         public Interpretation build() {
-            return new Interpretation(copy());
+            Builder chosen = copy();
+            if (initial == null && (model == null || REGISTERS.contains(model) || model.equals("semaphore"))) {
+                recording.declaredInitial().ifPresent(value -> chosen.initial(Long.toString(value)));
+            }
+            return new Interpretation(chosen);
         }
 
         private Builder copy() {

@@ -76,6 +76,8 @@ final class EdnEvents {
                 throw flaw;
             }
             events.accept(fields, texts, line);
+        } else {
+            events.marker(fields);
         }
     }
 }

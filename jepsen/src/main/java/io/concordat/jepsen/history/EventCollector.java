@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,9 @@ final class EventCollector {
 
     /** The fields whose text is kept for explanations. */
     static final Set<String> QUOTED = Set.of("value", "key");
+
+    /** The {@code :f} of {@link HistoryWriter#initialState}. */
+    static final String INITIAL_STATE = "initial-state";
 
     /** An operation, its copies, and what the checker keeps for it. */
     private static final int OPERATION_BYTES = 340;
@@ -34,6 +38,7 @@ final class EventCollector {
     private long bytes;
     private int calls;
     private String declaredObject = "";
+    private OptionalLong declaredInitial = OptionalLong.empty();
 
     EventCollector(Notation notation, long limitBytes) {
         this.builder = new HistoryBuilder(notation, failed::add);
@@ -116,6 +121,13 @@ final class EventCollector {
         }
     }
 
+    /** An event that is not {@linkplain #isOfClient of a client}. */
+    void marker(Map<String, @Nullable Object> fields) {
+        if (name(fields.get("f")).equals(INITIAL_STATE) && fields.get("value") instanceof Long value) {
+            declaredInitial = OptionalLong.of(value);
+        }
+    }
+
     void declare(String object) {
         declaredObject = object;
     }
@@ -135,7 +147,8 @@ final class EventCollector {
             throw new MalformedHistoryException("no client has called an operation in it (read as " + format + ")"
                     + (format.equals("log") ? "; EDN and JSON must have no other text before the events" : ""));
         }
-        return new Recording(builder.finish(), failed, format, declaredObject, places);
+        return new Recording(
+                builder.finish(), failed, format, new Recording.Declared(declaredObject, declaredInitial), places);
     }
 
     static HistoryEvent.Type type(@Nullable Object type, long line) {

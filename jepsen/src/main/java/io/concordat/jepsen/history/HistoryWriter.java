@@ -43,6 +43,11 @@ public final class HistoryWriter {
         index++;
     }
 
+    /** A marker that tells {@code jepsen check} the first value of all registers, or the size of a semaphore. */
+    public void initialState(long value, long nanos) throws IOException {
+        marker(EventCollector.INITIAL_STATE, value, nanos);
+    }
+
     /** Writes all operations of a history. */
     public static void write(History history, Appendable out) throws IOException {
         HistoryWriter writer = new HistoryWriter(out);

@@ -1,18 +1,22 @@
 package io.concordat.jepsen.history;
 
 import java.util.List;
+import java.util.OptionalLong;
 
 /** What a file contains, before a model gives its values a meaning. */
 public final class Recording {
     private final History history;
     private final List<Operation> failed;
     private final String format;
-    private final String declaredObject;
+    private final Declared declared;
     private final EventPlaces places;
 
-    Recording(History history, List<Operation> failed, String format, String declaredObject, EventPlaces places) {
+    /** What a file says about its object, apart from the operations. */
+    record Declared(String object, OptionalLong initial) {}
+
+    Recording(History history, List<Operation> failed, String format, Declared declared, EventPlaces places) {
         this.places = places;
-        this.declaredObject = declaredObject;
+        this.declared = declared;
         this.history = history;
         this.failed = List.copyOf(failed);
         this.format = format;
@@ -30,7 +34,12 @@ public final class Recording {
 
     /** What a comment such as {@code # @object atomic-queue} in call lines names; empty when there is none. */
     public String declaredObject() {
-        return declaredObject;
+        return declared.object();
+    }
+
+    /** What {@link HistoryWriter#initialState} has recorded. */
+    public OptionalLong declaredInitial() {
+        return declared.initial();
     }
 
     /** "edn", "json", "log" or "calls". */

@@ -91,7 +91,8 @@ public final class ClusterUnderTest implements BeforeEachCallback {
     }
 
     private ClusterUnderTest changed(String nemeses, Duration time, Map<String, String> settings, String classPath) {
-        Options changed = new Options(options.protocol, options.nodes, nemeses, time, settings, classPath);
+        String protocol = settings.getOrDefault("protocol", options.protocol);
+        Options changed = new Options(protocol, options.nodes, nemeses, time, settings, classPath);
         return new ClusterUnderTest(changed, test);
     }
 
@@ -119,7 +120,7 @@ public final class ClusterUnderTest implements BeforeEachCallback {
                     options.classPath,
                     newDirectory());
             RunResult result = new TestRun(plan, workload, new TestRun.Listener() {}).run();
-            RunDirectory.write(result);
+            RunDirectory.write(result, workload.model());
             return result;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -3,6 +3,7 @@ package io.concordat.jepsen.run;
 import io.concordat.jepsen.cluster.TestedCluster;
 import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.Edn.Keyword;
+import io.concordat.jepsen.model.Model;
 import io.concordat.node.Json;
 import io.concordat.storage.DurableFiles;
 import java.io.BufferedWriter;
@@ -20,9 +21,14 @@ public final class RunDirectory {
 
     /** Writes history, results, report and logs. The cluster's own directory is kept unless the run is valid. */
     public static void write(RunResult result) throws IOException {
+        write(result, null);
+    }
+
+    /** As above. The history also records how {@code model} begins, so that a later check need not guess. */
+    public static void write(RunResult result, @Nullable Model<?> model) throws IOException {
         Path directory = result.plan().directory();
         try (BufferedWriter out = Files.newBufferedWriter(directory.resolve("history.edn"))) {
-            new RunHistory(result.history(), result.faults()).write(out);
+            new RunHistory(result.history(), result.faults()).write(out, model);
         }
         Files.writeString(directory.resolve("report.html"), ReportPage.of(result));
         Files.writeString(directory.resolve("results.edn"), Edn.write(withKeywords(result.summary())) + "\n");

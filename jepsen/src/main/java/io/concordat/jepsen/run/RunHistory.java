@@ -9,6 +9,9 @@ import io.concordat.jepsen.history.HistoryEvent;
 import io.concordat.jepsen.history.HistoryFile;
 import io.concordat.jepsen.history.HistoryWriter;
 import io.concordat.jepsen.history.Recording;
+import io.concordat.jepsen.model.LockModels.Semaphore;
+import io.concordat.jepsen.model.Model;
+import io.concordat.jepsen.model.RegisterModels.Register;
 import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
 import java.io.IOException;
 import java.io.StringReader;
@@ -24,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 record RunHistory(List<HistoryEvent> events, List<FaultSpan> faults) {
     private record Marker(FaultSpan fault, String change, long nanos) {}
 
-    /** Events and markers of faults, in the order of time. */
-    void write(Appendable out) throws IOException {
+    /** Events and markers of faults, in the order of time. The initial state of {@code model} comes last. */
+    void write(Appendable out, @Nullable Model<?> model) throws IOException {
         ArrayDeque<Marker> markers = faults.stream()
                 .flatMap(f -> Stream.of(new Marker(f, "start", f.from()), new Marker(f, "stop", f.to())))
                 .sorted(Comparator.comparingLong(Marker::nanos))
@@ -37,6 +40,18 @@ record RunHistory(List<HistoryEvent> events, List<FaultSpan> faults) {
             writer.write(event);
         }
         write(writer, markers, Long.MAX_VALUE);
+        if (model instanceof Register register && register.initial() instanceof Long value) {
+            writer.initialState(value, end());
+        } else if (model instanceof Semaphore semaphore) {
+            writer.initialState(semaphore.permits(), end());
+        }
+    }
+
+    private long end() {
+        return Stream.concat(
+                        events.stream().map(HistoryEvent::nanos),
+                        faults.stream().map(FaultSpan::to))
+                .reduce(0L, Math::max);
     }
 
     private static void write(HistoryWriter writer, ArrayDeque<Marker> markers, long until) throws IOException {
@@ -57,7 +72,7 @@ record RunHistory(List<HistoryEvent> events, List<FaultSpan> faults) {
     private @Nullable Recording readBack() {
         try {
             StringBuilder text = new StringBuilder();
-            write(text);
+            write(text, null);
             return HistoryFile.load(new StringReader(text.toString()));
         } catch (IOException | MalformedHistoryException e) {
             // A user's workload may record objects that do not print as EDN.

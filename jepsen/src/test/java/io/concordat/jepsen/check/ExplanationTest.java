@@ -57,6 +57,7 @@ class ExplanationTest {
             read [7 nil]; write [7 1]; read [7 nil]             | 5 3   | read [7 nil] -> [7 nil]
             write [7 1]!; write [8 1]!; read [7 nil] > [7 1]    | 5 1   | write [7 1] (failed)
             write 1; write 2; cas [1 3]                         | 5 3 1 | found 1
+            write 1; write 3; cas [1 1]; read nil > 3           | 5 3 1 | found 1, but B had written 3
             add 1; add 2; read nil > 1                          | 5 3   | the state could only be 3
             add 1; add 2; read nil > #{2}                       | 5 1   | lacks 1
             acquire nil / acquire nil                           | 2 1   | both A and B

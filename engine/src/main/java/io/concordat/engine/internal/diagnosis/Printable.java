@@ -1,6 +1,8 @@
 package io.concordat.engine.internal.diagnosis;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.runtime.internal.ReadableState.Decoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
@@ -16,16 +18,34 @@ public final class Printable {
         return from(bytes, 0);
     }
 
-    /** A key of a {@link io.concordat.api.StateMap} begins with the length of the map's name. */
-    static String key(Bytes key) {
-        int name = key.isEmpty() ? 0 : key.get(0);
-        return name > 0 && name < ' ' && name < key.length() && Character.isLetter(key.get(1) & 0xff)
-                ? "key " + of(key.slice(1 + name, key.length() - 1 - name)) + " of map " + of(key.slice(1, name))
-                : "key " + of(key);
+    /** The decoded value, if that can be shown. */
+    public static String of(Bytes bytes, Decoder decoder) {
+        return value(bytes, null, decoder);
+    }
+
+    /** As {@link #value(Bytes, Bytes)}, but decoded, unless the texts of the two values would hide the difference. */
+    static String value(@Nullable Bytes value, @Nullable Bytes other, Decoder decoder) {
+        Bytes text = text(value, decoder);
+        Bytes otherText = text(other, decoder);
+        return text == null || text.equals(otherText) ? value(value, other) : value(text, otherText);
+    }
+
+    /** Null for a value that cannot be decoded, or has no text of its own. */
+    private static @Nullable Bytes text(@Nullable Bytes bytes, Decoder decoder) {
+        try {
+            Object value = bytes == null ? null : decoder.decode(bytes);
+            if (value == null || value instanceof Bytes) {
+                return null;
+            }
+            String text = value.toString();
+            return text.startsWith(value.getClass().getName() + "@") ? null : Bytes.utf8(text);
+        } catch (MalformedException | RuntimeException | AssertionError unreadable) {
+            return null;
+        }
     }
 
     /** Of a long value, the part where it begins to differ from {@code other}. */
-    static String value(@Nullable Bytes value, @Nullable Bytes other) {
+    private static String value(@Nullable Bytes value, @Nullable Bytes other) {
         if (value == null) {
             return "absent";
         }

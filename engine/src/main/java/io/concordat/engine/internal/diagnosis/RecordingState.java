@@ -5,14 +5,16 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Write;
+import io.concordat.runtime.internal.ReadableState;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Keyed state that notes its writes, by their keys from the root of the machine's state. */
-final class RecordingState implements KeyedState {
+final class RecordingState implements KeyedState, ReadableState {
     private final KeyedState state;
     private final Bytes scope;
     private final Map<Bytes, Write> writes;
+    private @Nullable TypedMap map;
 
     RecordingState(KeyedState state, Bytes scope, Map<Bytes, Write> writes) {
         this.state = state;
@@ -21,23 +23,29 @@ final class RecordingState implements KeyedState {
     }
 
     @Override
+    public void holdsMap(String name, Decoder keys, Decoder values) {
+        map = new TypedMap(name, scope.length(), keys, values);
+    }
+
+    @Override
     public void put(Bytes key, Bytes value) {
         Bytes before = state.get(key);
         state.put(key, value);
-        note(key, new Write(before, value));
+        note(key, new Write(before, value, map));
     }
 
     @Override
     public boolean remove(Bytes key) {
         Bytes before = state.get(key);
         boolean existed = state.remove(key);
-        note(key, new Write(before, null));
+        note(key, new Write(before, null, map));
         return existed;
     }
 
     private void note(Bytes key, Write write) {
         synchronized (writes) {
-            writes.merge(Bytes.concat(scope, key), write, (first, last) -> new Write(first.before(), last.after()));
+            writes.merge(
+                    Bytes.concat(scope, key), write, (first, last) -> new Write(first.before(), last.after(), map));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.diagnosis;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.ReadableState.Decoder;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -23,8 +24,20 @@ public final class WriteComparison {
 
     private static final int OVERHEAD_BYTES = 200;
 
-    /** A key before and after one call; null where it is absent. */
-    record Write(@Nullable Bytes before, @Nullable Bytes after) {}
+    /** A key before and after one call; null where it is absent. Each member has its own {@code map}, if any. */
+    record Write(@Nullable Bytes before, @Nullable Bytes after, @Nullable TypedMap map) {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Write write
+                    && Objects.equals(before, write.before)
+                    && Objects.equals(after, write.after);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(before, after);
+        }
+    }
 
     /** Identifies a call at all members. {@code at} completes {@code kind}: an index or a time. */
     record Call(String kind, long at, Bytes subject, long number) {}
@@ -55,6 +68,7 @@ public final class WriteComparison {
     }
 
     private final Function<Bytes, String> commandText;
+    private final Decoder replies;
     private final Map<Call, Seen> first = new LinkedHashMap<>();
     private final Set<Integer> opened = new HashSet<>();
     private long keptBytes;
@@ -63,7 +77,8 @@ public final class WriteComparison {
     private @Nullable String difference;
     private @Nullable String differingReply;
 
-    public WriteComparison(Function<Bytes, String> commandText) {
+    public WriteComparison(Function<Bytes, String> commandText, Decoder replies) {
+        this.replies = replies;
         this.commandText = commandText;
     }
 
@@ -117,11 +132,11 @@ public final class WriteComparison {
                     now,
                     call.kind() + " " + call.at() + (command == null ? "" : ", " + commandText.apply(command)));
         } else if (differingReply == null && command != null && !Objects.equals(earlier.reply(), reply)) {
-            differingReply =
-                    "The reply to " + call.kind() + " " + call.at() + ", " + commandText.apply(command) + ", is "
-                            + Printable.value(earlier.reply(), reply) + " on member " + earlier.member() + ", but "
-                            + Printable.value(reply, earlier.reply()) + " on member " + member
-                            + ". Replies are part of the state, so they must be deterministic too.";
+            differingReply = "The reply to " + call.kind() + " " + call.at() + ", " + commandText.apply(command)
+                    + ", is "
+                    + Printable.value(earlier.reply(), reply, replies) + " on member " + earlier.member() + ", but "
+                    + Printable.value(reply, earlier.reply(), replies) + " on member " + member
+                    + ". Replies are part of the state, so they must be deterministic too.";
         }
     }
 
@@ -132,9 +147,14 @@ public final class WriteComparison {
             Bytes one = earlier.after(key, now);
             Bytes other = now.after(key, earlier);
             if (!Objects.equals(one, other)) {
-                difference = "The states first differ after " + call + ": " + Printable.key(key) + " is "
-                        + Printable.value(one, other) + " on member " + earlier.member() + ", but "
-                        + Printable.value(other, one)
+                TypedMap map = Objects.requireNonNull(
+                                now.writes().getOrDefault(key, earlier.writes().get(key)))
+                        .map();
+                Decoder values = map == null ? Decoder.NONE : map.values();
+                difference = "The states first differ after " + call + ": "
+                        + (map == null ? "key " + Printable.of(key) : map.describeKey(key)) + " is "
+                        + Printable.value(one, other, values) + " on member " + earlier.member() + ", but "
+                        + Printable.value(other, one, values)
                         + (earlier.member() == now.member() ? " after its restart" : " on member " + now.member())
                         + ". Does the state machine use a clock, random numbers, the order of a hash table, or a field"
                         + " that is not in KeyedState?";

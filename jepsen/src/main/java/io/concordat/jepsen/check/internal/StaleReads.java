@@ -111,11 +111,16 @@ public final class StaleReads {
                 });
     }
 
-    private static @Nullable Object valueAfter(Operation o) {
-        return o.f().equals("read") ? o.result() : written(o);
+    /** A cas that leaves the value as it is only reads. As a writer it would explain the value that it has found. */
+    private static @Nullable Object written(Operation o) {
+        Object after = valueAfter(o);
+        return o.f().equals("read") || Objects.equals(after, partOfCas(o, 0)) ? null : after;
     }
 
-    private static @Nullable Object written(Operation o) {
+    private static @Nullable Object valueAfter(Operation o) {
+        if (o.f().equals("read")) {
+            return o.result();
+        }
         return o.f().equals("write")
                 ? Objects.requireNonNullElse(o.argument() == null ? o.result() : o.argument(), HistoryBuilder.ABSENT)
                 : partOfCas(o, 1);

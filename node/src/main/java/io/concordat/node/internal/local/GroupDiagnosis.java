@@ -1,8 +1,10 @@
 package io.concordat.node.internal.local;
 
+import io.concordat.api.Codec;
 import io.concordat.api.Outcome;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
 import io.concordat.engine.internal.diagnosis.FailedCall;
 import io.concordat.engine.internal.diagnosis.Printable;
@@ -26,9 +28,10 @@ public final class GroupDiagnosis {
     /** The watched machines get their time from here. */
     public final SkippedTime time = new SkippedTime();
 
-    private final WriteComparison writes = new WriteComparison(Printable::of);
+    private final WriteComparison writes = new WriteComparison(this::requestText, this::decodeReply);
     private final Deque<FailedCall> failures = new ArrayDeque<>();
     private final String name;
+    private volatile Codec.@Nullable Pair<?, ?> codec;
 
     public GroupDiagnosis(String name) {
         this.name = name;
@@ -36,6 +39,24 @@ public final class GroupDiagnosis {
 
     public String name() {
         return name;
+    }
+
+    /** From now on, reports show requests and replies as values. */
+    public void decodeWith(Codec.Pair<?, ?> ofGroup) {
+        codec = ofGroup;
+    }
+
+    private String requestText(Bytes request) {
+        Codec.Pair<?, ?> known = codec;
+        return known == null ? Printable.of(request) : Printable.of(request, known.requests()::decode);
+    }
+
+    /** A typed machine puts a zero byte before its reply. */
+    private @Nullable Object decodeReply(Bytes reply) throws MalformedException {
+        Codec.Pair<?, ?> known = codec;
+        return known == null || reply.isEmpty() || reply.get(0) != 0
+                ? reply
+                : known.replies().decode(reply.slice(1, reply.length() - 1));
     }
 
     /** {@code beginsEmpty}: false for a member whose first state may come from the others. */
@@ -83,7 +104,7 @@ public final class GroupDiagnosis {
         for (Iterator<FailedCall> newest = failures.descendingIterator(); newest.hasNext(); ) {
             FailedCall call = newest.next();
             if (request.equals(call.request()) && methods.contains(call.method())) {
-                return "; " + call.describe(Printable::of);
+                return "; " + call.describe(this::requestText);
             }
         }
         return "";

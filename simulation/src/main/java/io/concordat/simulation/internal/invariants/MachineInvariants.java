@@ -4,6 +4,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
 import io.concordat.engine.internal.diagnosis.FailedCall;
 import io.concordat.engine.internal.diagnosis.WriteComparison;
+import io.concordat.runtime.internal.ReadableState.Decoder;
 import io.concordat.simulation.SimulationResult.Violation;
 import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.machines.IntendedFailure;
@@ -25,7 +26,7 @@ public final class MachineInvariants {
     MachineInvariants(Checks checks, Workload.Model model) {
         this.checks = checks;
         this.model = model;
-        this.writes = new WriteComparison(model::describeRequest);
+        this.writes = new WriteComparison(model::describeRequest, Decoder.NONE);
     }
 
     /** {@code continues}: even the first state of this node may be that of an earlier epoch. */
