@@ -6,15 +6,11 @@ import io.concordat.engine.disk.SlotFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Two slots in a preallocated file: overwriting them changes no metadata, so a sync is one small write. */
@@ -22,11 +18,11 @@ final class FileSlots implements SlotFile {
     private final FileChannel channel;
     private final Executor syncing;
     private final boolean sync;
-    private final long fileId;
+    private final SlotIdentity identity;
     private volatile @Nullable String failure;
 
-    FileSlots(FileChannel channel, Executor syncing, boolean sync, long fileId) {
-        this.fileId = fileId;
+    FileSlots(FileChannel channel, Executor syncing, boolean sync, SlotIdentity identity) {
+        this.identity = identity;
         this.channel = channel;
         this.syncing = syncing;
         this.sync = sync;
@@ -47,60 +43,22 @@ final class FileSlots implements SlotFile {
         if (created) {
             DurableFiles.sync(DurableFiles.parentOf(file));
         }
-        return new FileSlots(channel, syncing, sync, fileId(file));
+        return new FileSlots(channel, syncing, sync, SlotIdentity.of(file, channel));
     }
 
     /** Read-only slots have no file id: reading a copy is always safe. */
     static FileSlots openReadOnly(Path file) throws IOException {
-        return new FileSlots(FileChannel.open(file, StandardOpenOption.READ), Runnable::run, false, 0);
-    }
-
-    /**
-     * The inodes of the file and its directory, and when the file was created: inodes of removed files are used again,
-     * and no tool that copies files can set the time of creation. 0 where there are no inodes.
-     */
-    private static long fileId(Path file) throws IOException {
-        try {
-            long own = ((Number) Files.getAttribute(file, "unix:ino")).longValue();
-            long directory = ((Number) Files.getAttribute(DurableFiles.parentOf(file), "unix:ino")).longValue();
-            return (own * 1_000_003 + directory) * 1_000_003 + created(file);
-        } catch (UnsupportedOperationException | IllegalArgumentException e) {
-            return 0;
-        }
-    }
-
-    /**
-     * In nanoseconds; 0 where the file system does not store it. Java then returns the time of the last write, which
-     * is set to 0 first to distinguish the two.
-     */
-    private static long created(Path file) throws IOException {
-        try {
-            Files.setLastModifiedTime(file, FileTime.fromMillis(0));
-        } catch (FileSystemException notOwner) {
-            // Only the owner may set times. A container with a new user id writes the file through its group.
-            return storesCreationTimes(DurableFiles.parentOf(file)) ? creationNanos(file) : 0;
-        }
-        return creationNanos(file);
-    }
-
-    private static boolean storesCreationTimes(Path directory) throws IOException {
-        Path probe = Files.createTempFile(directory, ".probe", "");
-        try {
-            Files.setLastModifiedTime(probe, FileTime.fromMillis(0));
-            return creationNanos(probe) != 0;
-        } finally {
-            Files.delete(probe);
-        }
-    }
-
-    private static long creationNanos(Path file) throws IOException {
-        FileTime created = Files.readAttributes(file, BasicFileAttributes.class).creationTime();
-        return created.to(TimeUnit.NANOSECONDS);
+        return new FileSlots(FileChannel.open(file, StandardOpenOption.READ), Runnable::run, false, SlotIdentity.NONE);
     }
 
     @Override
     public long fileId() {
-        return fileId;
+        return identity.id();
+    }
+
+    @Override
+    public boolean hadFileId(long stored) {
+        return identity.matches(stored);
     }
 
     @Override

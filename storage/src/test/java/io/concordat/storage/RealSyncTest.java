@@ -60,7 +60,7 @@ class RealSyncTest {
     @Test
     void S03_aFailedSyncIsNeverTriedAgain() throws Exception {
         FailingChannel channel = new FailingChannel(temporary.resolve("slots"));
-        try (FileSlots slots = new FileSlots(channel, Runnable::run, true, 0)) {
+        try (FileSlots slots = new FileSlots(channel, Runnable::run, true, SlotIdentity.NONE)) {
             slots.write(0, Bytes.wrap(new byte[SlotFile.SLOT_BYTES]));
             slots.sync(listener);
             channel.syncsThatFail = 1;

@@ -24,6 +24,11 @@ public interface SlotFile extends AutoCloseable {
         return 0;
     }
 
+    /** Whether an earlier run, which may have learned more or less about this file, got this {@link #fileId}. */
+    default boolean hadFileId(long stored) {
+        return stored == fileId();
+    }
+
     @Override
     void close() throws IOException;
 }

@@ -160,7 +160,7 @@ final class WatermarkSlots {
      * the copy was made, and its peers cannot detect that, because there was no start in between.
      */
     boolean copiedWhileRunning() {
-        return found != null && found.fileId() != 0 && file.fileId() != 0 && found.fileId() != file.fileId();
+        return found != null && found.fileId() != 0 && file.fileId() != 0 && !file.hadFileId(found.fileId());
     }
 
     /** Whether the only sign of a state loss is that the disk was copied, before this start or an earlier one. */
