@@ -67,12 +67,43 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
-    <!-- Faster signatures. On other platforms it does not load, and Bouncy Castle signs. -->
-    <dependency>
-      <groupId>software.amazon.cryptools</groupId>
-      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <!-- Faster signatures, for BundledCorretto. As a dependency, the provider would displace the program's own. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.9.0</version>
+        <executions>
+          <execution>
+            <id>corretto</id>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <phase>process-resources</phase>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/concordat</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId>
+                  <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+                  <version>${corretto.version}</version>
+                  <classifier>linux-x86_64</classifier>
+                  <destFileName>corretto-Linux-amd64.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId>
+                  <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+                  <version>${corretto.version}</version>
+                  <classifier>linux-aarch_64</classifier>
+                  <destFileName>corretto-Linux-aarch64.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -6,6 +6,9 @@ The libraries are in lib/, except for those that download Knossos, which are ins
 META-INF/knossos-resolver. All are unchanged, except that rocksdbjni lacks the native libraries of other systems.
 Their sources are on Maven Central, under the coordinates below.
 
+The jar of concordat-node also contains software.amazon.cryptools:AmazonCorrettoCryptoProvider, under META-INF/concordat.
+It is under the Apache License 2.0; see https://github.com/corretto/amazon-corretto-crypto-provider.
+
 The native library of RocksDB also contains Snappy, LZ4, Zstandard, zlib and bzip2, and that of the Amazon Corretto
 Crypto Provider contains AWS-LC. Their licences are on the home pages of these projects.
 <#list dependencyMap as entry>

@@ -168,6 +168,7 @@ public final class RunningNode extends HostedNode {
         @Nullable NetworkEpochs epochs = null;
         try {
             DataDirectory data = directory.lock();
+            NativeProvider.mayUnpackInto(data.path());
             if (directory.epochs().known().roster().byzantine()) {
                 // Each batch costs a quorum of signatures, and without the provider the first ones are the slowest.
                 NativeProvider.expectMany();

@@ -83,7 +83,7 @@ final class RocksStore implements FileLog {
 
     /** Opens without changing a byte; RocksDB's own log goes to {@code logs}. */
     static RocksStore openReadOnly(Path directory, Path logs) throws StorageException {
-        NativeLibrary.load(logs);
+        NativeLibrary.load(null);
         return open(RocksTuning.reading(logs), directory, false);
     }
 

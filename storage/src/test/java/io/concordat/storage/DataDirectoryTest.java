@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.internal.NativeCache;
 import io.concordat.storage.DataDirectory.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -154,9 +155,9 @@ class DataDirectoryTest {
 
     @Test
     void theNativeLibraryIsUnpackedOnce() throws Exception {
-        Path directory = NativeLibrary.unpacked(temporary, 0);
+        Path directory = NativeLibrary.unpacked(new NativeCache(temporary, 0));
         var before = Files.getLastModifiedTime(directory);
-        assertThat(NativeLibrary.unpacked(temporary, 0)).isEqualTo(directory);
+        assertThat(NativeLibrary.unpacked(new NativeCache(temporary, 0))).isEqualTo(directory);
         assertThat(Files.getLastModifiedTime(directory)).isEqualTo(before);
         assertThat(mode(directory)).isEqualTo("rwx------");
     }

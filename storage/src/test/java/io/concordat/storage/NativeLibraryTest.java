@@ -3,6 +3,7 @@ package io.concordat.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.internal.NativeCache;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ class NativeLibraryTest {
         Path foreign = Files.createDirectory(volume.resolve("foreign"));
         Path cache = Files.createSymbolicLink(volume.resolve(".native"), foreign);
 
-        assertThat(NativeLibrary.unpacked(cache, 0))
+        assertThat(NativeLibrary.unpacked(new NativeCache(cache, 0)))
                 .hasParentRaw(
                         volume.resolve(".native-" + Files.getOwner(foreign).getName()))
                 .isNotEmptyDirectory();

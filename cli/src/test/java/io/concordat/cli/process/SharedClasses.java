@@ -122,7 +122,7 @@ public record SharedClasses(String classPath, @Nullable Path archive) {
             Path jar = directory.resolve(jars.size() + ".jar");
             if (Files.isDirectory(entry)) {
                 pack(entry, jar);
-            } else if (entry.getFileName().toString().matches("(bcprov|AmazonCorretto).*")) {
+            } else if (entry.getFileName().toString().startsWith("bcprov")) {
                 try (FileSystem signed = FileSystems.newFileSystem(entry)) {
                     pack(signed.getPath("/"), jar);
                 }

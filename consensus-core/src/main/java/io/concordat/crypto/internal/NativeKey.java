@@ -1,6 +1,7 @@
 package io.concordat.crypto.internal;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.JdkProviders;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.Provider;
@@ -95,7 +96,7 @@ public final class NativeKey {
     private @Nullable Signature imported(Provider provider) {
         try {
             Signature signature = Signature.getInstance("Ed25519", provider);
-            KeyFactory keys = KeyFactory.getInstance("Ed25519");
+            KeyFactory keys = JdkProviders.keys("Ed25519");
             if (signs) {
                 signature.initSign(keys.generatePrivate(new PKCS8EncodedKeySpec(encoded)));
             } else {

@@ -1,28 +1,35 @@
 package io.concordat.crypto.internal;
 
+import io.concordat.runtime.internal.NativeCache;
 import io.concordat.runtime.internal.OwnedThreads;
+import java.io.IOException;
+import java.net.URL;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Provider;
 import java.security.Signature;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Amazon Corretto Crypto Provider, if the program has it on its class path. It is not installed in the JVM. Loading
- * takes as long as hundreds of signatures, so it begins in the background once a program has shown that it needs many.
+ * The Amazon Corretto Crypto Provider: the {@link BundledCorretto}, or without one the program's. It is not installed
+ * in the JVM. Loading takes as long as hundreds of signatures, so it begins in the background once a program has shown
+ * that it needs many.
  */
 public final class NativeProvider {
     /** The system property that turns the provider on or off, whatever the class loader is. */
     public static final String PROPERTY = "concordat.native-signatures";
 
     private static final Logger LOG = LoggerFactory.getLogger(NativeProvider.class);
-    private static final String CLASS = "com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider";
+    private static final String CLASS = BundledCorretto.PACKAGE + "AmazonCorrettoCryptoProvider";
     private static final int WORTH_LOADING = 100;
     private static final AtomicInteger USES = new AtomicInteger();
 
     private static volatile @Nullable Provider loaded;
+    private static volatile @Nullable Path writable;
 
     private NativeProvider() {}
 
@@ -33,6 +40,11 @@ public final class NativeProvider {
             loadInBackground();
         }
         return known;
+    }
+
+    /** Names a place for the native library, in case the user has no cache directory. */
+    public static void mayUnpackInto(Path directory) {
+        writable = directory;
     }
 
     /** For a program that expects many signatures at once. */
@@ -54,27 +66,40 @@ public final class NativeProvider {
     public static synchronized boolean load() {
         if (loaded == null && wanted()) {
             try {
-                Class<?> type = Class.forName(CLASS);
-                Provider provider = (Provider) type.getField("INSTANCE").get(null);
-                Object error = type.getMethod("getLoadingError").invoke(provider);
-                if (error != null) {
-                    throw new GeneralSecurityException(error.toString());
-                }
-                // Waits for the provider's tests of itself.
-                Signature unused = Signature.getInstance("Ed25519", provider);
+                URL bundled = BundledCorretto.forThisPlatform();
+                Provider provider = bundled == null
+                        ? from(NativeProvider.class.getClassLoader())
+                        : NativeCache.load(writable, cache -> from(new BundledCorretto(bundled, cache)));
                 loaded = provider;
                 LOG.info("signatures use native code: {}", provider.getInfo());
-            } catch (ReflectiveOperationException | GeneralSecurityException | LinkageError | RuntimeException e) {
+            } catch (IOException | LinkageError | RuntimeException e) {
                 LOG.info("signatures use Bouncy Castle, because the native provider does not load: {}", e.toString());
             }
         }
         return loaded != null;
     }
 
+    private static Provider from(@Nullable ClassLoader loader) {
+        try {
+            Class<?> type = Class.forName(CLASS, true, loader);
+            Provider provider = (Provider) type.getField("INSTANCE").get(null);
+            if (type.getMethod("getLoadingError").invoke(provider) instanceof Throwable error) {
+                // The provider attaches the failure of an external library to a remark of its own.
+                Throwable[] attached = Objects.requireNonNullElse(error.getCause(), error).getSuppressed();
+                throw new UnsatisfiedLinkError((attached.length == 0 ? error : attached[0]).toString());
+            }
+            // Waits for the provider's tests of itself.
+            Signature unused = Signature.getInstance("Ed25519", provider);
+            return provider;
+        } catch (ReflectiveOperationException | GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     private static boolean wanted() {
         String chosen = System.getProperty(PROPERTY);
         return (chosen == null ? staysLoaded(NativeProvider.class.getClassLoader()) : !chosen.equals("false"))
-                && isPresent();
+                && (BundledCorretto.forThisPlatform() != null || isPresent());
     }
 
     /** Asks the loader, because a class in a named module finds only the resources of that module. */
