@@ -35,5 +35,16 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: 17, cache: maven }
-      - run: .ci/nightly ${{ matrix.part }}
+        with: { distribution: temurin, java-version: 17 }
+      # The test of power cuts needs root.
+      - run: sudo env "JAVA_HOME=$JAVA_HOME" "PATH=$PATH" .ci/nightly ${{ matrix.part }}
+
+  newest-java:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with: { distribution: temurin, java-version: 25, cache: maven }
+      - run: mvn verify -B

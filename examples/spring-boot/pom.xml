@@ -11,6 +11,10 @@
   <groupId>example</groupId>
   <artifactId>tickets</artifactId>
   <version>1</version>
+  <properties>
+    <!-- The version that Spring Boot chooses has security advisories. -->
+    <netty.version>4.1.137.Final</netty.version>
+  </properties>
   <dependencyManagement>
     <dependencies>
       <dependency>

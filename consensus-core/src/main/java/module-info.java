@@ -68,6 +68,7 @@ module io.concordat.core {
             io.concordat.remote,
             io.concordat.services,
             io.concordat.simulation,
+            io.concordat.spring,
             io.concordat.storage;
 
     // Protobuf reads the fields of generated classes by reflection.
@@ -78,6 +79,7 @@ module io.concordat.core {
             com.google.protobuf,
             io.concordat.client,
             io.concordat.engine,
+            io.concordat.net,
             io.concordat.node,
             io.concordat.simulation;
 

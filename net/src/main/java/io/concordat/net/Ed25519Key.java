@@ -1,12 +1,12 @@
 package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.JdkProviders;
 import io.concordat.runtime.internal.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -83,7 +83,7 @@ public final class Ed25519Key {
     }
 
     PrivateKey jdkPrivateKey() throws GeneralSecurityException {
-        return KeyFactory.getInstance("Ed25519")
+        return JdkProviders.keys("Ed25519")
                 .generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, seed.toArray()));
     }
 

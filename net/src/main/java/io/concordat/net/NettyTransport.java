@@ -5,6 +5,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.config.Limits;
+import io.concordat.net.internal.certificate.CertificateWatch;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.net.internal.client.ClientPort;
 import io.concordat.net.internal.client.DirectPort;
@@ -79,6 +80,7 @@ public final class NettyTransport implements Transport {
     private static final long REPEAT_EPOCHS_MILLIS = 1_000;
 
     private final Config config;
+    private final CertificateWatch certificateWatch;
     private final Endpoint endpoint;
     private final WireCounters counters = new WireCounters();
     private final PortBudget budget;
@@ -152,6 +154,7 @@ public final class NettyTransport implements Transport {
     NettyTransport(Config config, SettingValues values, SocketKind sockets, HostNames.Lookup lookup) {
         this.lookup = lookup;
         this.config = config;
+        this.certificateWatch = new CertificateWatch(config.security().certificates());
         CurrentEpoch current =
                 new CurrentEpoch(config.self(), config.peers().keySet(), config.security(), config.limits());
         endpoint = new Endpoint(config.self(), config.cluster(), config.agreed(), current, counters, values);
@@ -159,7 +162,7 @@ public final class NettyTransport implements Transport {
         loops = new IoLoops("io-node-" + config.self(), config.ioThreads(), sockets, lookup);
         peerHandshakes = loops.worker("peer-handshake-node-" + config.self());
         clientHandshakes = loops.worker("handshake-node-" + config.self());
-        Renewals.follow(certificates(), loops);
+        Renewals.follow(certificateWatch, loops);
         announcements = new Announcements(config.cluster());
         NodeAddresses addresses = new NodeAddresses(config.peers(), ClusterMember::peerPort, announcements::of);
         connector = new Connector(endpoint, loops, channels, addresses, this::ownAddress);
@@ -359,6 +362,10 @@ public final class NettyTransport implements Transport {
     /** Null for a node that has only its enrolled key. */
     public @Nullable TlsCertificates certificates() {
         return config.security().certificates();
+    }
+
+    public CertificateWatch certificateWatch() {
+        return certificateWatch;
     }
 
     /** Open connections whose other side has no authorities. */

@@ -3,10 +3,13 @@ package io.concordat.net;
 import io.concordat.bytes.Bytes;
 import io.concordat.error.internal.Advice;
 import io.concordat.net.internal.certificate.Authorities;
+import io.concordat.net.internal.certificate.JdkKeyCertificate;
+import io.concordat.net.internal.certificate.SoleIdentity;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
 import io.concordat.net.internal.tls.CertificateChoice;
 import io.concordat.net.internal.tls.CertifiedHandshake;
+import io.concordat.runtime.internal.JdkProviders;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
@@ -15,11 +18,10 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -30,7 +32,6 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.ASN1EncodableVector;
@@ -74,7 +75,7 @@ public final class TlsIdentity {
         try {
             PrivateKey privateKey = key.jdkPrivateKey();
             X509Certificate certificate = EnvelopeCertificate.around(key);
-            ours = new SoleIdentity(privateKey, certificate);
+            ours = new SoleIdentity(privateKey, List.of(JdkKeyCertificate.of(certificate)));
             // When accepting, TLS proves possession of any Ed25519 key. The hello decides whose key it is, because a
             // REJECT
             // explains a refusal, and a TLS alert may get lost in a reset.
@@ -153,7 +154,7 @@ public final class TlsIdentity {
     }
 
     private static SSLContext context(KeyManager keys, TrustManager trust) throws GeneralSecurityException {
-        SSLContext context = SSLContext.getInstance("TLSv1.3");
+        SSLContext context = SSLContext.getInstance("TLSv1.3", JdkProviders.tls());
         context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
         return context;
     }
@@ -286,8 +287,7 @@ public final class TlsIdentity {
             certificate.add(ED25519);
             certificate.add(new DERBitString(signer.generateSignature()));
             byte[] encoded = new DERSequence(certificate).getEncoded(ASN1Encoding.DER);
-            return (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
+            return (X509Certificate) JdkProviders.certificates().generateCertificate(new ByteArrayInputStream(encoded));
         }
 
         /** Made from its encoding: the constructor that takes text would load a whole calendar to check it. */
@@ -297,61 +297,6 @@ public final class TlsIdentity {
             encoded[1] = (byte) text.length();
             System.arraycopy(text.getBytes(StandardCharsets.US_ASCII), 0, encoded, 2, text.length());
             return Time.getInstance(ASN1Primitive.fromByteArray(encoded));
-        }
-    }
-
-    /** Always offers the one key of this identity. */
-    static final class SoleIdentity extends X509ExtendedKeyManager {
-        private static final String ALIAS = "identity";
-
-        private final PrivateKey key;
-        private final X509Certificate certificate;
-
-        SoleIdentity(PrivateKey key, X509Certificate certificate) {
-            this.key = key;
-            this.certificate = certificate;
-        }
-
-        @Override
-        public String[] getClientAliases(String keyType, Principal @Nullable [] issuers) {
-            return new String[] {ALIAS};
-        }
-
-        @Override
-        public String chooseClientAlias(String[] keyTypes, Principal @Nullable [] issuers, @Nullable Socket socket) {
-            return ALIAS;
-        }
-
-        @Override
-        public String chooseEngineClientAlias(
-                String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-            return ALIAS;
-        }
-
-        @Override
-        public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
-            return new String[] {ALIAS};
-        }
-
-        @Override
-        public String chooseServerAlias(String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
-            return ALIAS;
-        }
-
-        @Override
-        public String chooseEngineServerAlias(
-                String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-            return ALIAS;
-        }
-
-        @Override
-        public X509Certificate[] getCertificateChain(String alias) {
-            return new X509Certificate[] {certificate};
-        }
-
-        @Override
-        public PrivateKey getPrivateKey(String alias) {
-            return key;
         }
     }
 }

@@ -66,6 +66,19 @@ class CertificatesTest {
     }
 
     @Test
+    void membersAndClientsDialWithACertificateThatIsOnlyForServers() throws Exception {
+        TlsCertificates web =
+                company.issue("web", "EC", KeyPurposeId.id_kp_serverAuth).ofMember(home, ALL, company);
+        cluster.start(2, web, two);
+        cluster.start(1, web, one);
+        one.await("connected 2");
+        assertThat(cluster.dial(web)).isEqualTo(WELCOME);
+        assertThat(cluster.dial(other.issue("guest", "EC", KeyPurposeId.id_kp_serverAuth)
+                        .ofMember(home, NONE, company, other)))
+                .contains("comes from 'CN=other'");
+    }
+
+    @Test
     void theFirstMemberWithCertificatesDialsAndAcceptsThoseWithout() throws Exception {
         Recorder three = new Recorder(33);
         cluster.start(3, null, three);

@@ -3,6 +3,7 @@ package io.concordat.net;
 import io.concordat.net.internal.certificate.CredentialFiles;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.net.internal.certificate.TlsCertificates.Required;
+import io.concordat.runtime.internal.JdkProviders;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +59,7 @@ public record TestAuthority(String name, KeyPair keys, List<X509Certificate> cha
         }
 
         public KeyStore store(String password) throws GeneralSecurityException, IOException {
-            KeyStore store = KeyStore.getInstance("PKCS12");
+            KeyStore store = JdkProviders.keyStore();
             store.load(null, null);
             store.setKeyEntry("own", keys.getPrivate(), password.toCharArray(), chain.toArray(X509Certificate[]::new));
             return store;
@@ -125,6 +126,8 @@ public record TestAuthority(String name, KeyPair keys, List<X509Certificate> cha
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
         if (algorithm.equals("RSA")) {
             generator.initialize(2048);
+        } else if (algorithm.equals("EC")) {
+            generator.initialize(256);
         }
         return generator.generateKeyPair();
     }

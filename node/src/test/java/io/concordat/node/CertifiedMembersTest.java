@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CertifiedMembersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration LIFE = Duration.ofDays(90);
+    private static final Duration LEFT = Duration.ofDays(5);
 
     @TempDir
     Path home;
@@ -124,7 +125,12 @@ class CertifiedMembersTest {
         assertThat(registry.get("concordat.certificate.remaining.seconds")
                         .gauge()
                         .value())
-                .isBetween(LIFE.minusDays(1).toSeconds() * 1.0, LIFE.toSeconds() * 1.0);
+                .isBetween(LEFT.minusDays(1).toSeconds() * 1.0, LEFT.toSeconds() * 1.0);
+        assertThat(registry.get("concordat.certificate.renewal.overdue").gauge().value())
+                .isOne();
+        assertThat(registry.get("concordat.certificate.expired").gauge().value())
+                .isZero();
+        eventually("an overdue renewal leaves the member ready", first::ready);
         assertThat(registry.get("concordat.connections.without.certificate")
                         .gauge()
                         .value())
@@ -201,7 +207,7 @@ class CertifiedMembersTest {
     /** Of version 1, which needs no extensions. */
     private static String certificate(String name, KeyPair keys, KeyPair authority) throws Exception {
         AlgorithmIdentifier algorithm = new AlgorithmIdentifier(X9ObjectIdentifiers.ecdsa_with_SHA256);
-        Instant from = Instant.now().minusSeconds(60);
+        Instant from = Instant.now().minus(LIFE).plus(LEFT);
         DERSequence body = sequence(
                 new ASN1Integer(name.length()),
                 algorithm,

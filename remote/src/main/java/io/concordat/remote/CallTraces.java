@@ -30,7 +30,8 @@ public final class CallTraces implements CallObserver {
 
     @Override
     public CompletableFuture<Outcome> observe(String group, String kind, Supplier<CompletableFuture<Outcome>> call) {
-        if (registry.getCurrentObservation() == null) {
+        Observation parent = registry.getCurrentObservation();
+        if (parent == null || parent.isNoop()) {
             return call.get();
         }
         Observation span = Observation.createNotStarted("concordat.call", CallTraces::context, registry)

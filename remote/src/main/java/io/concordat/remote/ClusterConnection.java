@@ -10,6 +10,7 @@ import io.concordat.client.internal.Futures;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
+import io.concordat.runtime.internal.FallbackObserver;
 import io.concordat.runtime.internal.OwnedThreads;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -219,8 +220,9 @@ public final class ClusterConnection implements AutoCloseable {
         }
 
         synchronized void observeCalls(CallObserver next) {
-            observer = next;
-            groups.values().forEach(group -> group.observeCalls(next));
+            CallObserver chosen = FallbackObserver.choose(observer, next);
+            observer = chosen;
+            groups.values().forEach(group -> group.observeCalls(chosen));
         }
 
         void setSessionTimeToLive(Duration timeToLive) {

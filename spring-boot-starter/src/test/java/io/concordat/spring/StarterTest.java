@@ -3,6 +3,7 @@ package io.concordat.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.Concordat;
+import io.concordat.api.CallObserver;
 import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
 import io.concordat.net.SecretFile;
@@ -13,6 +14,7 @@ import io.concordat.remote.ConcordatClient;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +87,50 @@ class StarterTest {
                 .withUserConfiguration(LeadersJob.class)
                 .run(context -> runs.await());
         assertThat(events).containsExactly("task ended", "repository closed");
+    }
+
+    @Test
+    void anObserverThatWasSetWinsOverABeanAndABeanOverTheSpans() {
+        List<String> seen = new CopyOnWriteArrayList<>();
+        ApplicationContextRunner application = WITH_MACHINE
+                .withPropertyValues("concordat.member.mode=in-memory")
+                .withBean(ObservationRegistry.class, ObservationRegistry::create)
+                .withBean("concordatTraces", CallObserver.class, () -> (group, kind, call) -> {
+                    seen.add("bean");
+                    return call.get();
+                });
+        application.run(context -> Sum.add(context.getBean(Node.class), "sum", 1));
+        assertThat(seen).containsExactly("bean");
+
+        application.withBean(OwnTracer.class).run(context -> {
+            Sum.add(context.getBean(Node.class), "sum", 1);
+            assertThat(context.getBean(OwnTracer.class).kinds).containsExactly("command");
+        });
+        assertThat(seen).hasSize(1);
+    }
+
+    static final class OwnTracer {
+        final List<String> kinds = new CopyOnWriteArrayList<>();
+
+        OwnTracer(Node node) {
+            node.observeCalls((group, kind, call) -> {
+                kinds.add(kind);
+                return call.get();
+            });
+        }
+    }
+
+    @Test
+    void aBeanWithANameOfTheStarterIsNotOverridden() {
+        ApplicationContextRunner application = WITH_MACHINE
+                .withPropertyValues("concordat.member.mode=in-memory")
+                .withAllowBeanDefinitionOverriding(true);
+        application.withBean("concordatNodeMetrics", String.class, () -> "own").run(context -> assertThat(
+                        context.getBean("concordatNodeMetrics"))
+                .isEqualTo("own"));
+        application
+                .withBean("concordatNode", String.class, () -> "own")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("Rename that bean"));
     }
 
     static final class LeadersJob {

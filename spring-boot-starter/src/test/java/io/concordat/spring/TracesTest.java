@@ -78,6 +78,9 @@ class TracesTest {
                     ConcordatClient client = context.getBean(ConcordatClient.class);
                     Sum.add(node, "sum", 1);
                     assertThat(spans).as("outside a trace").isEmpty();
+                    registry.observationConfig().observationPredicate((name, any) -> !name.equals("disabled"));
+                    Observation.createNotStarted("disabled", registry).observeChecked(() -> Sum.add(node, "sum", 1));
+                    assertThat(spans).as("inside a disabled observation").isEmpty();
 
                     embedded(node);
                     remote(client);

@@ -42,13 +42,15 @@ public final class NativeLibrary {
             throw new StorageException(
                     ErrorCode.STORAGE_FAILED,
                     "RocksDB's native library cannot be loaded. It needs libstdc++, and XDG_CACHE_HOME on a file system"
-                            + " that is writable and not mounted noexec: " + e.getMessage(), e);
+                            + " that is writable and not mounted noexec: " + e.getMessage(),
+                    e);
         }
     }
 
     /** RocksDB's own loader prefers these two names to the library in its jar. */
     private static boolean isOnLibraryPath() {
-        List<String> names = List.of(Environment.getSharedLibraryName("rocksdb"), Environment.getJniLibraryName("rocksdb"));
+        List<String> names =
+                List.of(Environment.getSharedLibraryName("rocksdb"), Environment.getJniLibraryName("rocksdb"));
         return Stream.of(System.getProperty("java.library.path", "").split(File.pathSeparator, -1))
                 .flatMap(directory -> names.stream().map(name -> new File(directory, System.mapLibraryName(name))))
                 .anyMatch(File::isFile);
@@ -61,6 +63,7 @@ public final class NativeLibrary {
         if (resource == null) {
             throw new IOException("this platform has no " + name);
         }
-        return DurableFiles.parentOf(cache.unpacked("rocksdb", resource, Environment.getJniLibraryFileName(LOOKED_FOR)));
+        return DurableFiles.parentOf(
+                cache.unpacked("rocksdb", resource, Environment.getJniLibraryFileName(LOOKED_FOR)));
     }
 }

@@ -48,7 +48,8 @@ record SlotIdentity(long inodes, long created, long lastKnown) {
         if (created != 0 && created != before) {
             try {
                 // The sync of the first watermark covers it.
-                DurableFiles.writeFully(channel, note.clear().putLong(inodes).putLong(created).flip(), NOTE_AT);
+                DurableFiles.writeFully(
+                        channel, note.clear().putLong(inodes).putLong(created).flip(), NOTE_AT);
             } catch (IOException full) {
                 // A full disk must not stop the start. Without the note, the file is at worst taken for a copy.
             }

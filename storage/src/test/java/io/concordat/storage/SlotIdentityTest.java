@@ -43,7 +43,8 @@ class SlotIdentityTest {
     }
 
     private SlotIdentity start(long inodes, long created) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory.resolve("0"), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = FileChannel.open(
+                directory.resolve("0"), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             return SlotIdentity.noted(inodes, created, channel);
         }
     }

@@ -85,7 +85,8 @@ public final class NativeProvider {
             Provider provider = (Provider) type.getField("INSTANCE").get(null);
             if (type.getMethod("getLoadingError").invoke(provider) instanceof Throwable error) {
                 // The provider attaches the failure of an external library to a remark of its own.
-                Throwable[] attached = Objects.requireNonNullElse(error.getCause(), error).getSuppressed();
+                Throwable[] attached =
+                        Objects.requireNonNullElse(error.getCause(), error).getSuppressed();
                 throw new UnsatisfiedLinkError((attached.length == 0 ? error : attached[0]).toString());
             }
             // Waits for the provider's tests of itself.

@@ -93,7 +93,12 @@ public final class NativeCache {
         Contents expected = Contents.of(resource);
         Path directory = ownCache(cache)
                 .resolve(String.format(
-                        Locale.ROOT, "%s-%08x-%d%s", library, expected.crc, expected.size, copy == 0 ? "" : "-" + copy));
+                        Locale.ROOT,
+                        "%s-%08x-%d%s",
+                        library,
+                        expected.crc,
+                        expected.size,
+                        copy == 0 ? "" : "-" + copy));
         Path file = directory.resolve(fileName);
         if (!Files.exists(file) || !Contents.of(file.toUri().toURL()).equals(expected)) {
             ownDirectory(directory);

@@ -20,6 +20,7 @@ import io.concordat.etcd.internal.port.Resources;
 import io.concordat.etcd.internal.state.EtcdStore;
 import io.concordat.etcd.internal.tls.TlsFiles;
 import io.concordat.etcd.internal.watch.WatchHub;
+import io.concordat.net.internal.certificate.CertificateWatch;
 import io.concordat.runtime.internal.PortBudget;
 import io.concordat.services.ServiceCatalog.LimiterProvider;
 import io.concordat.services.ServiceLink;
@@ -53,6 +54,7 @@ public final class RunningEndpoint implements AutoCloseable {
     private final AppliedViews views;
     private @Nullable EtcdPort port;
     private volatile int portNumber;
+    private volatile Runnable endCertificateWatch = () -> {};
 
     private RunningEndpoint(AppliedViews views) {
         this.views = views;
@@ -141,6 +143,9 @@ public final class RunningEndpoint implements AutoCloseable {
             endpoint.close();
             throw e;
         }
+        if (tls != null && context instanceof CertificateWatch.Owner node) {
+            endpoint.endCertificateWatch = tls.watchedBy(node.certificateWatch());
+        }
         LOG.info(
                 "etcd clients are served at {}:{}, {}",
                 address.getHostString(),
@@ -182,6 +187,7 @@ public final class RunningEndpoint implements AutoCloseable {
 
     @Override
     public void close() {
+        endCertificateWatch.run();
         views.onChange(() -> {});
         if (port != null) {
             port.close();

@@ -28,7 +28,7 @@ public final class ClientConfiguration {
 
     /** It depends on the nodes so that it is closed first: it releases its locks while the member still votes. */
     @Bean
-    @ConditionalOnMissingBean
+    @ConditionalOnMissingBean(value = ConcordatClient.class, name = "concordatClient")
     @Conditional(Configured.class)
     ConcordatClient concordatClient(
             ClientProperties client, MemberProperties member, List<Node> unusedNodes, Environment environment) {

@@ -23,7 +23,7 @@ import org.springframework.core.Ordered;
 @EnableConfigurationProperties(LockProperties.class)
 final class LockProviderConfiguration {
     @Bean
-    @ConditionalOnMissingBean(LockProvider.class)
+    @ConditionalOnMissingBean(value = LockProvider.class, name = "concordatLockProvider")
     ConcordatLockProvider concordatLockProvider(ConcordatClient client, LockProperties locks) {
         return new ConcordatLockProvider(client, locks.prefix());
     }

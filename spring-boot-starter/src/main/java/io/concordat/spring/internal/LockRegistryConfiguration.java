@@ -23,7 +23,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 @EnableConfigurationProperties(LockProperties.class)
 final class LockRegistryConfiguration {
     @Bean
-    @ConditionalOnMissingBean(LockRegistry.class)
+    @ConditionalOnMissingBean(value = LockRegistry.class, name = "concordatLockRegistry")
     ConcordatLockRegistry concordatLockRegistry(ConcordatClient client, LockProperties locks) {
         return new ConcordatLockRegistry(client, Objects.requireNonNullElse(locks.registryPrefix(), locks.prefix()));
     }

@@ -42,7 +42,7 @@ public final class MemberConfiguration {
     /** Never lazy: the other members need this one, also before its first request. */
     @Bean
     @Lazy(false)
-    @ConditionalOnMissingBean
+    @ConditionalOnMissingBean(value = Node.class, name = "concordatNode")
     @Conditional(Configured.class)
     Node concordatNode(
             MemberProperties member,
@@ -101,6 +101,11 @@ public final class MemberConfiguration {
             boolean member = Configured.in(properties) && lacks(beans, Node.class);
             boolean client = ClientConfiguration.Configured.in(properties) && lacks(beans, ConcordatClient.class);
             if (member || client) {
+                String name = member ? "concordatNode" : "concordatClient";
+                if (beans.containsBean(name)) {
+                    throw new IllegalStateException("The starter needs the bean name " + name
+                            + ", which the application uses for another type. Rename that bean.");
+                }
                 throw new IllegalStateException("The properties ask for a " + (member ? "member" : "client")
                         + " of Concordat, but the application was built ahead of time without one. Set "
                         + (member ? "concordat.member.directory" : "concordat.client.file")

@@ -17,14 +17,14 @@ import org.springframework.context.annotation.Bean;
 final class MetricsConfiguration {
     @Bean
     @ConditionalOnSingleCandidate(Node.class)
-    @ConditionalOnMissingBean(type = "io.concordat.node.NodeMetrics")
+    @ConditionalOnMissingBean(type = "io.concordat.node.NodeMetrics", name = "concordatNodeMetrics")
     MeterBinder concordatNodeMetrics(Node node) {
         return new NodeMetrics(node);
     }
 
     @Bean
     @ConditionalOnSingleCandidate(ConcordatClient.class)
-    @ConditionalOnMissingBean(Node.class)
+    @ConditionalOnMissingBean(value = Node.class, name = "concordatClientMetrics")
     MeterBinder concordatClientMetrics(ConcordatClient client) {
         return new ClientMetrics(client);
     }

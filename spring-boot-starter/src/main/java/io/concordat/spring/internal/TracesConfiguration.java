@@ -4,6 +4,7 @@ import io.concordat.api.CallObserver;
 import io.concordat.api.Node;
 import io.concordat.remote.CallTraces;
 import io.concordat.remote.ConcordatClient;
+import io.concordat.runtime.internal.FallbackObserver;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -14,23 +15,30 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 
 /**
- * Connects the application's {@link ObservationRegistry} when all beans exist. The registry may depend on the node,
- * through its meters, so the node must not depend on the registry.
+ * Gives nodes and clients without an observer the application's {@link CallObserver} bean, or else spans in its {@link
+ * ObservationRegistry}. That happens when all beans exist, because the registry may depend on the node, through its
+ * meters.
  */
 @AutoConfiguration
 @ConditionalOnClass(ObservationRegistry.class)
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 final class TracesConfiguration {
-    @Bean
+    /** The qualified name leaves "concordatTraces" to the application. */
+    @Bean("io.concordat.spring.traces")
     @Lazy(false)
     SmartInitializingSingleton concordatTraces(
+            ObjectProvider<CallObserver> observers,
             ObjectProvider<ObservationRegistry> registries,
             ObjectProvider<Node> nodes,
             ObjectProvider<ConcordatClient> clients) {
         return () -> {
             ObservationRegistry registry = registries.getIfUnique();
-            if (registry != null) {
-                CallObserver observer = new CallTraces(registry);
+            CallObserver offered = observers.getIfUnique();
+            if (offered == null && registry != null) {
+                offered = new CallTraces(registry);
+            }
+            if (offered != null) {
+                CallObserver observer = new FallbackObserver(offered);
                 nodes.forEach(node -> observe(node, observer));
                 clients.forEach(client -> client.observeCalls(observer));
             }

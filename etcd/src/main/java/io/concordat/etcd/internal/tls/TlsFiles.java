@@ -1,8 +1,11 @@
 package io.concordat.etcd.internal.tls;
 
+import io.concordat.net.internal.certificate.CertificateWatch;
 import io.concordat.net.internal.certificate.CredentialFiles;
 import io.concordat.net.internal.certificate.RenewedFiles;
+import io.concordat.net.internal.certificate.SoleIdentity;
 import io.concordat.net.internal.certificate.TlsCredentials;
+import io.concordat.runtime.internal.JdkProviders;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -10,6 +13,8 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +33,11 @@ public final class TlsFiles implements Supplier<SslContext> {
                 credentials -> context(credentials, certificate));
     }
 
+    /** Lets the node report their expiry, until the result is run. */
+    public Runnable watchedBy(CertificateWatch watch) {
+        return watch.add(context);
+    }
+
     @Override
     public SslContext get() {
         return context.refresh();
@@ -35,8 +45,10 @@ public final class TlsFiles implements Supplier<SslContext> {
 
     private static SslContext context(TlsCredentials credentials, Path certificate) throws IOException {
         try {
-            SslContextBuilder builder = SslContextBuilder.forServer(credentials.key(), credentials.chain())
+            SslContextBuilder builder = SslContextBuilder.forServer(
+                            new SoleIdentity(Objects.requireNonNull(credentials.key()), credentials.chain()))
                     .sslProvider(SslProvider.JDK)
+                    .sslContextProvider(JdkProviders.tls())
                     // A client that offers both wants the gateway: gRPC offers only h2.
                     .applicationProtocolConfig(new ApplicationProtocolConfig(
                             ApplicationProtocolConfig.Protocol.ALPN,
@@ -48,7 +60,7 @@ public final class TlsFiles implements Supplier<SslContext> {
                 builder.trustManager(credentials.authorities()).clientAuth(ClientAuth.REQUIRE);
             }
             return builder.build();
-        } catch (IllegalArgumentException e) {
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(certificate + " cannot be used: " + e.getMessage(), e);
         }
     }

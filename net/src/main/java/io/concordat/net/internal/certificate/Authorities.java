@@ -1,7 +1,11 @@
 package io.concordat.net.internal.certificate;
 
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.error.internal.Causes;
+import io.concordat.runtime.internal.JdkProviders;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertPathBuilderException;
@@ -12,6 +16,7 @@ import java.util.List;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.jspecify.annotations.Nullable;
 
 /** The JDK's validation of chains against the trusted authorities, with reasons for operators. Thread-safe. */
@@ -22,18 +27,23 @@ public final class Authorities {
     /** What the JDK passes for TLS 1.3. The key of the certificate must then be allowed to sign. */
     private static final String KEY_EXCHANGE = "UNKNOWN";
 
+    /** The {@link #fingerprints} of the trusted authorities. */
+    final List<Long> keys;
+
     private final List<X509Certificate> trusted;
     private final X509TrustManager validator;
 
     Authorities(List<X509Certificate> trusted) throws IOException {
         this.trusted = trusted;
+        this.keys = fingerprints(trusted);
         try {
-            KeyStore store = KeyStore.getInstance("PKCS12");
+            KeyStore store = JdkProviders.keyStore();
             store.load(null, null);
             for (X509Certificate authority : trusted) {
                 store.setCertificateEntry(Integer.toString(store.size()), authority);
             }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+            TrustManagerFactory factory =
+                    TrustManagerFactory.getInstance("PKIX", JdkProviders.of("TrustManagerFactory", "PKIX"));
             factory.init(store);
             this.validator = (X509TrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException e) {
@@ -49,7 +59,7 @@ public final class Authorities {
     public @Nullable String validate(List<X509Certificate> chain, boolean dials) {
         X509Certificate[] shown = chain.toArray(X509Certificate[]::new);
         try {
-            if (dials) {
+            if (dials && !isOnlyForServers(shown[0])) {
                 validator.checkClientTrusted(shown, KEY_EXCHANGE);
             } else {
                 validator.checkServerTrusted(shown, KEY_EXCHANGE);
@@ -62,9 +72,25 @@ public final class Authorities {
         }
     }
 
+    /** Public authorities issue no others. A member also dials with it; its enrolled key is what identifies it. */
+    private static boolean isOnlyForServers(X509Certificate certificate) throws CertificateException {
+        List<String> purposes = certificate.getExtendedKeyUsage();
+        return purposes != null
+                && purposes.contains(KeyPurposeId.id_kp_serverAuth.getId())
+                && !purposes.contains(KeyPurposeId.id_kp_clientAuth.getId());
+    }
+
+    private boolean hasAuthority(X500Principal name) {
+        return trusted.stream().anyMatch(one -> one.getSubjectX500Principal().equals(name));
+    }
+
     private String reason(List<X509Certificate> chain, Exception failure) {
-        X500Principal issuer = chain.get(chain.size() - 1).getIssuerX500Principal();
-        if (trusted.stream().noneMatch(one -> one.getSubjectX500Principal().equals(issuer))) {
+        X500Principal issuer = chain.stream()
+                .map(X509Certificate::getIssuerX500Principal)
+                .filter(this::hasAuthority)
+                .findFirst()
+                .orElse(chain.get(chain.size() - 1).getIssuerX500Principal());
+        if (!hasAuthority(issuer)) {
             return " comes from " + shown(issuer) + ", which is not in tls.ca; is an intermediate authority missing?";
         }
         return failure.getCause() instanceof CertPathBuilderException
@@ -82,6 +108,14 @@ public final class Authorities {
             }
         }
         return null;
+    }
+
+    /** Of the keys. They are short, so they serve only for warnings. */
+    static List<Long> fingerprints(List<X509Certificate> certificates) {
+        return certificates.stream()
+                .map(one -> Hash.of(Bytes.wrap(one.getPublicKey().getEncoded())))
+                .map(hash -> ByteBuffer.wrap(hash.bytes().toArray()).getLong())
+                .toList();
     }
 
     static String named(X509Certificate certificate) {

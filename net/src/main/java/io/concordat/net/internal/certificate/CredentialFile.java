@@ -1,6 +1,7 @@
 package io.concordat.net.internal.certificate;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.JdkProviders;
 import io.concordat.runtime.internal.SavedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -12,18 +13,19 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
+import org.bouncycastle.asn1.ASN1InputStream;
 import org.bouncycastle.asn1.DERNull;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -41,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  */
 record CredentialFile(Path name, Bytes content) {
     private static final int LARGEST = 4 << 20;
+
+    /** Tags of DER, or the dashes of PEM in another encoding than the one in which the file begins. */
+    private static final Pattern OTHER_FORMAT = Pattern.compile("[\\x02\\x06]|(-\\x00){4}|\\x{2d2d}{2}|\\x{2d00}{5}");
 
     static CredentialFile read(Path name) throws IOException {
         try {
@@ -64,11 +69,20 @@ record CredentialFile(Path name, Bytes content) {
 
     /** PKCS #12 is a sequence that begins with the version 3. The JDK's older format has a magic number. */
     boolean isKeyStore() {
-        return start().matches("(30(80|81..|82....|83......)020103|feedfeed).*");
+        return isJks() || start().matches("30(80|81..|82....|83......)020103.*");
+    }
+
+    boolean isJks() {
+        return start().startsWith("feedfeed");
     }
 
     private boolean isDer() {
         return start().matches("308[0-3].*");
+    }
+
+    /** The version field of X.509 v3, which is also found within UTF-16. */
+    private boolean hasDerCertificate() {
+        return content.toHex().contains("a003020102");
     }
 
     private String start() {
@@ -100,8 +114,8 @@ record CredentialFile(Path name, Bytes content) {
     List<X509Certificate> certificates() throws IOException {
         List<X509Certificate> found = new ArrayList<>();
         try {
-            CertificateFactory factory = CertificateFactory.getInstance("X.509");
-            for (PemObject block : isDer() ? List.of(new PemObject("CERTIFICATE", content.toArray())) : blocks()) {
+            CertificateFactory factory = JdkProviders.certificates();
+            for (PemObject block : isDer() ? derBlocks() : blocks()) {
                 InputStream encoded = new ByteArrayInputStream(block.getContent());
                 if (block.getType().equals("CERTIFICATE") || block.getType().equals("PKCS7")) {
                     factory.generateCertificates(encoded).forEach(one -> found.add((X509Certificate) one));
@@ -135,7 +149,7 @@ record CredentialFile(Path name, Bytes content) {
         }
         byte[] decrypted = encrypted && password != null ? decrypted(block, password) : null;
         try {
-            return KeyFactory.getInstance(algorithm)
+            return JdkProviders.keys(algorithm)
                     .generatePrivate(new PKCS8EncodedKeySpec(decrypted == null ? asPkcs8(block) : decrypted));
         } catch (GeneralSecurityException | RuntimeException e) {
             throw new IOException(name + " has no " + algorithm + " key, which the certificate needs", e);
@@ -151,10 +165,11 @@ record CredentialFile(Path name, Bytes content) {
             String scheme = info.getAlgName().startsWith("PBEWith")
                     ? info.getAlgName()
                     : String.valueOf(info.getAlgParameters());
-            cipher = Cipher.getInstance(scheme);
+            cipher = Cipher.getInstance(scheme, JdkProviders.of("Cipher", scheme));
             cipher.init(
                     Cipher.DECRYPT_MODE,
-                    SecretKeyFactory.getInstance(scheme).generateSecret(new PBEKeySpec(password.password())),
+                    SecretKeyFactory.getInstance(scheme, JdkProviders.of("SecretKeyFactory", scheme))
+                            .generateSecret(new PBEKeySpec(password.password())),
                     info.getAlgParameters());
         } catch (GeneralSecurityException | IOException | RuntimeException e) {
             throw new IOException(
@@ -187,6 +202,26 @@ record CredentialFile(Path name, Bytes content) {
         };
     }
 
+    /** The JDK would ignore whatever follows PKCS #7, and text that it cannot read. */
+    private List<PemObject> derBlocks() throws IOException {
+        List<PemObject> blocks = new ArrayList<>();
+        CredentialFile rest = this;
+        while (rest.isDer()) {
+            ByteArrayInputStream in = new ByteArrayInputStream(rest.content.toArray());
+            try {
+                new ASN1InputStream(in).readObject();
+            } catch (IOException | RuntimeException e) {
+                throw new IOException(name + " has a damaged certificate: " + e.getMessage(), e);
+            }
+            int length = rest.content.length() - in.available();
+            blocks.add(
+                    new PemObject("CERTIFICATE", rest.content.slice(0, length).toArray()));
+            rest = new CredentialFile(name, rest.content.slice(length, in.available()));
+        }
+        blocks.addAll(rest.blocks());
+        return blocks;
+    }
+
     private List<PemObject> blocks() throws IOException {
         // A block that was pasted from YAML is indented, and files that were joined may lack the line end between them.
         String text = SavedText.decode(content.toArray())
@@ -194,6 +229,10 @@ record CredentialFile(Path name, Bytes content) {
                 .lines()
                 .map(String::strip)
                 .collect(Collectors.joining("\n"));
+        if (OTHER_FORMAT.matcher(text).find() || hasDerCertificate()) {
+            throw new IOException(name + " has binary data or a second encoding where PEM is expected; convert DER with"
+                    + " `openssl x509 -inform der` or `openssl pkey -inform der`, and save all parts as UTF-8");
+        }
         List<PemObject> blocks = new ArrayList<>();
         try (PemReader reader = new PemReader(new StringReader(text))) {
             for (PemObject block = reader.readPemObject(); block != null; block = reader.readPemObject()) {

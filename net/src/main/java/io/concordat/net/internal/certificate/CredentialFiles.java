@@ -1,5 +1,6 @@
 package io.concordat.net.internal.certificate;
 
+import io.concordat.runtime.internal.JdkProviders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -9,6 +10,8 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -70,14 +73,22 @@ public record CredentialFiles(
 
         private TlsCredentials paired(List<X509Certificate> chain, PrivateKey secret, CredentialFile ofKey)
                 throws IOException {
+            List<X509Certificate> shown = new ArrayList<>(chain);
+            PrivateKey own;
             try {
-                if (!belongTogether(chain.get(0).getPublicKey(), secret)) {
+                // A key store gets both keys from whichever provider the program prefers.
+                shown.set(0, JdkKeyCertificate.of(chain.get(0)));
+                own = secret.getAlgorithm().equals(shown.get(0).getPublicKey().getAlgorithm())
+                        ? secret
+                        : JdkProviders.keys(secret.getAlgorithm())
+                                .generatePrivate(new PKCS8EncodedKeySpec(secret.getEncoded()));
+                if (!belongTogether(shown.get(0).getPublicKey(), own)) {
                     throw new IOException(ofKey + " is not the key of the first certificate in " + certificate);
                 }
             } catch (GeneralSecurityException | RuntimeException e) {
                 throw new IOException(ofKey + " cannot be used with " + certificate + ": " + e.getMessage(), e);
             }
-            return new TlsCredentials(chain, secret, trusted());
+            return new TlsCredentials(List.copyOf(shown), own, trusted());
         }
     }
 

@@ -3,31 +3,14 @@ package io.concordat.net.internal.certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The first to expire of a process's certificate, its intermediate authorities and the authority above them. */
+/** When a certificate ends, and from when its renewal is overdue. */
 record Expiry(X509Certificate certificate) {
     private static final Duration LONGEST_NOTICE = Duration.ofDays(30);
 
-    /** Tools renew when a half or a third of the life is left, so a later warning means that they have failed. */
-    private static final int NOTICES_PER_LIFE = 5;
-
-    private static final Comparator<X509Certificate> BY_END = Comparator.comparing(X509Certificate::getNotAfter);
-
-    /** Empty without a certificate. */
-    static Optional<Expiry> of(TlsCredentials credentials) {
-        // While an authority is renewed, the file has it twice.
-        Optional<X509Certificate> root = credentials.authorities().stream()
-                .filter(authority -> credentials.chain().stream()
-                        .anyMatch(one -> one.getIssuerX500Principal().equals(authority.getSubjectX500Principal())))
-                .max(BY_END);
-        return Stream.concat(credentials.chain().stream(), root.stream())
-                .min(BY_END)
-                .map(Expiry::new);
-    }
+    /** Tools renew with a tenth of the life left at the latest, so a later warning means that they have failed. */
+    private static final int NOTICES_PER_LIFE = 12;
 
     Instant end() {
         return certificate.getNotAfter().toInstant();

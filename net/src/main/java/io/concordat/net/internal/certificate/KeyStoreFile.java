@@ -1,6 +1,7 @@
 package io.concordat.net.internal.certificate;
 
 import io.concordat.error.internal.Causes;
+import io.concordat.runtime.internal.JdkProviders;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -18,7 +19,7 @@ record KeyStoreFile(CredentialFile file, @Nullable CredentialFile password) {
     /** The only key, with its chain. */
     PrivateKeyEntry entry() throws IOException {
         try {
-            KeyStore store = open();
+            KeyStore store = open(characters());
             List<String> keys = aliases(store, PrivateKeyEntry.class);
             if (keys.size() != 1) {
                 throw new IOException(file + " must have one private key with its certificate, but has "
@@ -34,7 +35,8 @@ record KeyStoreFile(CredentialFile file, @Nullable CredentialFile password) {
     List<X509Certificate> trusted() throws IOException {
         List<X509Certificate> found = new ArrayList<>();
         try {
-            KeyStore store = open();
+            // JKS does not encrypt certificates, so a trust store may have another password than the key store.
+            KeyStore store = open(file.isJks() ? null : characters());
             for (String alias : aliases(store, KeyStore.TrustedCertificateEntry.class)) {
                 found.add((X509Certificate) store.getCertificate(alias));
             }
@@ -48,10 +50,10 @@ record KeyStoreFile(CredentialFile file, @Nullable CredentialFile password) {
         return found;
     }
 
-    private KeyStore open() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
+    private KeyStore open(char @Nullable [] secret) throws GeneralSecurityException, IOException {
+        KeyStore store = JdkProviders.keyStore();
         try {
-            store.load(new ByteArrayInputStream(file.content().toArray()), characters());
+            store.load(new ByteArrayInputStream(file.content().toArray()), secret);
         } catch (IOException e) {
             throw explained(e);
         }

@@ -3,6 +3,8 @@ package io.concordat.net.internal.certificate;
 import io.concordat.error.internal.Causes;
 import io.concordat.net.internal.certificate.CredentialFiles.Contents;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +26,8 @@ public final class RenewedFiles<T> {
 
     private String reported = "";
     private volatile T current;
+    private volatile TrustPath path;
+    private Optional<String> warned = Optional.empty();
 
     /** Throws for credentials that must not come into use. */
     @FunctionalInterface
@@ -37,7 +41,9 @@ public final class RenewedFiles<T> {
         this.files = files;
         this.use = use;
         this.seen = files.read();
-        this.current = use.of(seen.parse());
+        TlsCredentials first = seen.parse();
+        this.current = use.of(first);
+        this.path = TrustPath.of(first);
     }
 
     /** Never blocks. */
@@ -45,7 +51,11 @@ public final class RenewedFiles<T> {
         return current;
     }
 
-    /** Reads the files. */
+    TrustPath path() {
+        return path;
+    }
+
+    /** Reads the files, and warns of an expiry. */
     public synchronized T refresh() {
         try {
             Contents before = seen;
@@ -59,6 +69,7 @@ public final class RenewedFiles<T> {
             TlsCredentials next = waiting;
             if (next != null) {
                 current = use.of(next);
+                path = TrustPath.of(next);
                 waiting = null;
                 reported = "";
                 LOG.info("The TLS files of {} have changed. New connections use them, with {}.", owner, next);
@@ -74,6 +85,20 @@ public final class RenewedFiles<T> {
                         why);
             }
         }
+        warnOfExpiry();
         return current;
+    }
+
+    private void warnOfExpiry() {
+        Optional<String> warning = path.warning(Instant.now());
+        if (warning.isPresent() && !warning.equals(warned)) {
+            LOG.warn(
+                    "The TLS files of {} need a renewal: {}. New connections fail with an expired certificate. Replace"
+                            + " {}, or the authority above it; no restart is needed.",
+                    owner,
+                    warning.get(),
+                    files.certificate());
+        }
+        warned = warning;
     }
 }

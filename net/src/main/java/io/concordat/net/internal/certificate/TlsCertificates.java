@@ -2,10 +2,8 @@ package io.concordat.net.internal.certificate;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.util.List;
-import java.util.Objects;
+import java.util.Collections;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,8 +14,7 @@ public final class TlsCertificates {
     private final CredentialFiles files;
     private final Required required;
     private final String owner;
-    private final RenewedFiles<InUse> renewed;
-    private @Nullable String warned;
+    final RenewedFiles<InUse> renewed;
 
     /** Who must show a certificate. One that is shown is always checked. */
     public enum Required {
@@ -43,14 +40,12 @@ public final class TlsCertificates {
         if (own.key() != null && own.key().getAlgorithm().equals("DSA")) {
             throw new IOException(files.certificate() + " has a DSA key, which TLS 1.3 does not allow");
         }
-        for (boolean dials : List.of(false, true)) {
-            String error = member
-                    ? authorities.validate(own.chain(), dials)
-                    : Authorities.validateDates(own.chain().stream().limit(1).toList());
-            if (error != null) {
-                throw new IOException(
-                        files.certificate() + ": " + error.replace("tls.ca", String.valueOf(files.authorities())));
-            }
+        String error = member
+                ? authorities.validate(own.chain(), false)
+                : Authorities.validateDates(own.chain().stream().limit(1).toList());
+        if (error != null) {
+            throw new IOException(
+                    files.certificate() + ": " + error.replace("tls.ca", String.valueOf(files.authorities())));
         }
         return new InUse(own, authorities);
     }
@@ -65,24 +60,20 @@ public final class TlsCertificates {
 
     /** When the certificate in use, or one that it depends on, expires; empty without a certificate. */
     public Optional<Instant> expiry() {
-        return Expiry.of(current().own()).map(Expiry::end);
+        return renewed.path().end();
     }
 
     /** Takes up a renewal, and warns of an expiry. Reads the files. */
     public synchronized void refresh() {
-        String warning = Expiry.of(renewed.refresh().own())
-                .map(expiry -> expiry.warning(Instant.now()))
-                .orElse(null);
-        if (warning != null && !Objects.equals(warning, warned)) {
+        InUse before = current();
+        InUse now = renewed.refresh();
+        if (!now.equals(before) && Collections.disjoint(before.authorities().keys, now.authorities().keys)) {
             LOG.warn(
-                    "The TLS files of {} need a renewal: {}. New connections fail with an expired certificate. Replace"
-                            + " {}, or the authority in {}; no restart is needed.",
+                    "All authorities of {} were replaced at once. New connections fail with members whose certificate"
+                            + " comes from an earlier one. Keep both in {} until every certificate is renewed.",
                     owner,
-                    warning,
-                    files.certificate(),
                     files.authorities());
         }
-        warned = warning;
     }
 
     /** Equal for equal settings. */

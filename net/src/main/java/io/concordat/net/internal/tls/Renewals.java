@@ -1,5 +1,6 @@
 package io.concordat.net.internal.tls;
 
+import io.concordat.net.internal.certificate.CertificateWatch;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.net.internal.socket.IoLoops;
 import java.util.concurrent.Executor;
@@ -14,13 +15,17 @@ public final class Renewals {
 
     /** Until {@code loops} are closed. */
     public static void follow(@Nullable TlsCertificates certificates, IoLoops loops) {
-        if (certificates == null) {
-            return;
+        if (certificates != null) {
+            follow(new CertificateWatch(certificates), loops);
         }
+    }
+
+    /** For a node, whose services may add certificates later. */
+    public static void follow(CertificateWatch certificates, IoLoops loops) {
         Executor worker = loops.worker("tls-files");
         AtomicBoolean looking = new AtomicBoolean();
         loops.every(PAUSE_MILLIS, () -> {
-            if (looking.compareAndSet(false, true)) {
+            if (!certificates.isEmpty() && looking.compareAndSet(false, true)) {
                 worker.execute(() -> {
                     try {
                         certificates.refresh();

@@ -4,22 +4,31 @@ import static io.concordat.net.TestAuthority.pem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.change.internal.CertificateWarnings;
 import io.concordat.net.TestAuthority;
 import io.concordat.net.TestAuthority.Issued;
 import io.concordat.net.TestCluster;
 import io.concordat.net.internal.certificate.TlsCertificates.Required;
+import io.concordat.runtime.internal.JdkProviders;
+import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
@@ -126,8 +135,8 @@ class TlsCertificatesTest {
                 company.issue("early", issued.keys(), now.plus(DAY), DAY).write(home, company),
                 "the certificate 'CN=early' is not valid before");
         assertRefused(
-                company.issue("web", "EC", KeyPurposeId.id_kp_serverAuth).write(home, company),
-                "does not permit use for TLS client authentication");
+                company.issue("web", "EC", KeyPurposeId.id_kp_clientAuth).write(home, company),
+                "does not permit use for TLS server authentication");
         assertRefused(new CredentialFiles(home.resolve("lost"), null, home, null), "there is no file " + home);
     }
 
@@ -179,9 +188,8 @@ class TlsCertificatesTest {
     }
 
     @Test
-    void theWarningBeginsInTheLastFifthOfTheLifeAndAtMostThirtyDaysAhead() throws Exception {
-        Expiry yearly =
-                Expiry.of(load(issued.write(home, company)).current().own()).orElseThrow();
+    void theWarningBeginsInTheLastTwelfthOfTheLifeAndAtMostThirtyDaysAhead() throws Exception {
+        Expiry yearly = new Expiry(issued.chain().get(0));
         assertThat(yearly.warning(yearly.end().minus(DAY.multipliedBy(31)))).isNull();
         assertThat(yearly.warning(yearly.end().minus(DAY.multipliedBy(29)))).contains("'CN=node' expires at");
         assertThat(yearly.warning(yearly.end().plusSeconds(1))).contains("'CN=node' expired at");
@@ -189,8 +197,8 @@ class TlsCertificatesTest {
         Expiry daily = new Expiry(company.issue("short", issued.keys(), Instant.now(), DAY)
                 .chain()
                 .get(0));
-        assertThat(daily.warning(daily.end().minus(Duration.ofHours(8)))).isNull();
-        assertThat(daily.warning(daily.end().minus(Duration.ofHours(4)))).endsWith("within 1 day");
+        assertThat(daily.warning(daily.end().minus(DAY.dividedBy(10)))).isNull();
+        assertThat(daily.warning(daily.end().minus(Duration.ofHours(1)))).endsWith("within 1 day");
     }
 
     @Test
@@ -199,6 +207,111 @@ class TlsCertificatesTest {
 
         assertThat(load(outliving.write(home, company)).expiry())
                 .contains(company.root().getNotAfter().toInstant());
+    }
+
+    @Test
+    void aShortLivedCertificateDoesNotHideTheEndOfItsAuthority() throws Exception {
+        Instant late = company.root().getNotAfter().toInstant().minus(DAY.multipliedBy(20));
+        Issued daily = company.issue("short", issued.keys(), late, DAY);
+        TrustPath path = TrustPath.of(new TlsCredentials(daily.chain(), null, List.of(company.root())));
+        assertThat(path.warning(late).orElseThrow()).contains("'CN=company' expires at");
+    }
+
+    @Test
+    void anExpiredCrossCertificateAboveTheTrustedAuthorityDoesNotCount() throws Exception {
+        List<X509Certificate> chain = new ArrayList<>(issued.chain());
+        chain.addAll(TestAuthority.named("old")
+                .issue("company", company.keys(), Instant.now().minus(DAY.multipliedBy(9)), DAY)
+                .chain());
+        assertThat(load(new Issued(issued.keys(), chain).write(home, company)).expiry())
+                .contains(chain.get(0).getNotAfter().toInstant());
+    }
+
+    @Test
+    void anAuthorityThatIsAppendedInAnotherFormatIsNeverDropped() throws Exception {
+        CredentialFiles files = issued.write(home, company);
+        List<byte[]> before = formats(company.root());
+        List<byte[]> appended = formats(TestAuthority.named("next").root());
+        for (int first = 0; first < before.size(); first++) {
+            for (int second = 0; second < appended.size(); second++) {
+                Files.write(files.authorities(), before.get(first));
+                Files.write(files.authorities(), appended.get(second), StandardOpenOption.APPEND);
+                if (first == second || first < 2) {
+                    assertThat(load(files).current().own().authorities()).hasSize(2);
+                } else {
+                    assertRefused(files, "has binary data or a second encoding");
+                }
+            }
+        }
+    }
+
+    /** The two binary ones come first. */
+    private static List<byte[]> formats(X509Certificate one) throws Exception {
+        String text = pem("CERTIFICATE", one.getEncoded());
+        return List.of(
+                one.getEncoded(),
+                JdkProviders.certificates().generateCertPath(List.of(one)).getEncoded("PKCS7"),
+                text.getBytes(StandardCharsets.UTF_8),
+                text.getBytes(StandardCharsets.UTF_16),
+                text.getBytes(StandardCharsets.UTF_16LE));
+    }
+
+    @Test
+    void aWrongPurposeIsNamedAlsoWhereTheIssuingAuthorityIsTrusted() throws Exception {
+        Issued mail = company.intermediate("team").issue("mail", "EC", KeyPurposeId.id_kp_emailProtection);
+        assertThat(new Authorities(mail.chain().subList(1, 2)).validate(mail.chain(), true))
+                .contains("does not permit use for TLS");
+    }
+
+    @Test
+    void aTrustStoreInJksMayHaveAnotherPasswordThanTheKeyStore() throws Exception {
+        KeyStore trust = KeyStore.getInstance("JKS");
+        trust.load(null, null);
+        trust.setCertificateEntry("root", company.root());
+        CredentialFiles files = new CredentialFiles(
+                home.resolve("own.p12"),
+                null,
+                home.resolve("trust.jks"),
+                Files.writeString(home.resolve("password"), "secret"));
+        try (OutputStream own = Files.newOutputStream(files.certificate());
+                OutputStream trusted = Files.newOutputStream(files.authorities())) {
+            company.issue("edwards", "Ed25519").store("secret").store(own, "secret".toCharArray());
+            trust.store(trusted, "changeit".toCharArray());
+        }
+        TlsCredentials read = load(files).current().own();
+        assertThat(read.authorities()).containsExactly(company.root());
+        assertThat(read.key().getAlgorithm()).isEqualTo("EdDSA");
+    }
+
+    @Test
+    void theStatusNamesAPeerThatLacksTheAuthorityUntilItHasIt() throws Exception {
+        TestAuthority rekeyed = TestAuthority.named("company");
+        CertificateWatch one = new CertificateWatch(load(issued.write(home, company)));
+        CertificateWatch two =
+                new CertificateWatch(rekeyed.issue("new", "EC").ofMember(home, Required.NONE, company, rekeyed));
+        SortedMap<Integer, CertificateStatus> all = new TreeMap<>(
+                Map.of(1, one.status().orElseThrow(), 2, two.status().orElseThrow()));
+        assertThat(CertificateWarnings.of(1, all)).isEmpty();
+        assertThat(CertificateWarnings.of(2, all)).singleElement().asString().startsWith("node 1 does not trust");
+
+        TestAuthority.writeRoots(home, company, rekeyed);
+        one.refresh();
+        all.put(1, one.status().orElseThrow());
+        assertThat(CertificateWarnings.of(2, all)).isEmpty();
+    }
+
+    @Test
+    void theCertificateOfAFrontIsWatchedWhileItRuns() throws Exception {
+        Issued old =
+                company.issue("front", issued.keys(), Instant.now().minus(DAY.multipliedBy(88)), DAY.multipliedBy(90));
+        CertificateWatch watch = new CertificateWatch(null);
+        Runnable stop = watch.add(new RenewedFiles<>("a front", old.write(home, company), same -> same));
+        assertThat(watch.status().orElseThrow().getWarning()).contains("'CN=front' expires at");
+        issued.write(home, company);
+        watch.refresh();
+        assertThat(watch.warning()).isEmpty();
+        stop.run();
+        assertThat(watch.status()).isEmpty();
     }
 
     private static TlsCertificates load(CredentialFiles files) throws IOException {

@@ -24,6 +24,7 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
 import io.concordat.node.internal.directory.NodeKeys;
 import io.concordat.node.internal.meters.MeterBindings;
+import io.concordat.runtime.internal.FallbackObserver;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -138,8 +139,9 @@ public abstract class HostedNode implements Node, MemberIdentity {
     @Override
     public void observeCalls(CallObserver next) {
         synchronized (views) {
-            observer = Objects.requireNonNull(next, "observer");
-            views.values().forEach(view -> view.observeCalls(next));
+            CallObserver chosen = FallbackObserver.choose(observer, Objects.requireNonNull(next, "observer"));
+            observer = chosen;
+            views.values().forEach(view -> view.observeCalls(chosen));
         }
     }
 

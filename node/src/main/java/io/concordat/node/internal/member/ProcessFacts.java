@@ -2,12 +2,24 @@ package io.concordat.node.internal.member;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.concordat.engine.HostSetup;
+import io.concordat.net.NettyTransport;
+import io.concordat.runtime.internal.CertificateFacts;
+import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import java.lang.management.ManagementFactory;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.LongSupplier;
 
 /** What the status reports of the process around a node. */
-record ProcessFacts(boolean tls, LastingParts parts, LongSupplier spareHeap) implements HostSetup.NodeFacts {
+record ProcessFacts(boolean tls, LastingParts parts, LongSupplier spareHeap)
+        implements HostSetup.NodeFacts, CertificateFacts {
+    @Override
+    public Optional<CertificateStatus> certificates() {
+        return parts.transport() instanceof NettyTransport network
+                ? network.certificateWatch().status()
+                : Optional.empty();
+    }
+
     @Override
     public double cpuSeconds() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system

@@ -1,6 +1,7 @@
 package io.concordat.node.internal.meters;
 
 import io.concordat.net.NettyTransport;
+import io.concordat.net.internal.certificate.CertificateWatch;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,13 +11,23 @@ import java.util.List;
 public final class CertificateGauges {
     private CertificateGauges() {}
 
-    /** None for a node without a certificate. */
     public static List<NodeGauge> of(NettyTransport transport) {
+        CertificateWatch watch = transport.certificateWatch();
+        NodeGauge overdue = new NodeGauge(
+                "certificate.renewal.overdue",
+                "1 if a certificate of any port, or an authority above it, is near its end or past it",
+                () -> watch.warning().isPresent() ? 1 : 0);
+        NodeGauge expired = new NodeGauge(
+                "certificate.expired",
+                "1 if a certificate of any port, or an authority above it, has expired",
+                () -> watch.end().filter(Instant.now()::isAfter).isPresent() ? 1 : 0);
         TlsCertificates certificates = transport.certificates();
         if (certificates == null) {
-            return List.of();
+            return List.of(overdue, expired);
         }
         return List.of(
+                overdue,
+                expired,
                 new NodeGauge(
                         "certificate.remaining.seconds",
                         "until the certificate in use, or an authority above it, expires",
