@@ -63,7 +63,7 @@ public final class WordCounts extends TypedStateMachine<WordCounts.Word, Long> {
                             .raft("a=127.0.0.1:7400")
                             .host("words", () -> new WordCounts(store))
                             .start()) {
-                TypedGroup<Word, Long> words = new TypedGroup<>(node.group("words"), CODEC);
+                TypedGroup<Word, Long> words = node.group("words", CODEC);
                 System.out.println("start " + start + ": "
                         + words.submit(new Word("hello")).get());
             }

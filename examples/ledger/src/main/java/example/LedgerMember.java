@@ -19,7 +19,7 @@ public final class LedgerMember {
                 .set("client.timeout", "30s") // commands wait until a quorum runs
                 .start()) {
             System.out.println("ready " + node.id());
-            TypedGroup<Ledger.Request, Long> ledger = new TypedGroup<>(node.group("ledger"), Ledger.CODEC);
+            TypedGroup<Ledger.Request, Long> ledger = node.group("ledger", Ledger.CODEC);
             for (Scanner requests = new Scanner(System.in); requests.hasNextLine(); ) {
                 String[] words = requests.nextLine().split(" ");
                 long answer =

@@ -13,7 +13,7 @@ public record UsageReport(Node node, String tenant, Consumer<Line> billing) impl
 
     @Override
     public void run(long fence) throws Exception {
-        TypedGroup<Metadata.Request, Metadata.Entry> group = new TypedGroup<>(node.group(tenant), Metadata.CODEC);
+        TypedGroup<Metadata.Request, Metadata.Entry> group = node.group(tenant, Metadata.CODEC);
         long reported = -1;
         while (true) {
             Instant now = Instant.now();

@@ -16,6 +16,11 @@ public interface Node extends AutoCloseable {
      */
     Group group(String name);
 
+    /** As {@link #group(String)}, for a group whose state machine is typed. */
+    default <Q, R> TypedGroup<Q, R> group(String name, Codec.Pair<Q, R> codec) {
+        return new TypedGroup<>(group(name), codec);
+    }
+
     /** Who leads the group, as this node sees it now. Throws like {@link #group}. */
     GroupStatus status(String group);
 

@@ -2,13 +2,11 @@ package io.concordat.node;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
-import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
@@ -19,9 +17,8 @@ import io.concordat.files.NodeFile;
 import io.concordat.files.OutputDirectory;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.code.ConfigurationChecks;
-import io.concordat.node.internal.code.MachineCatalog;
-import io.concordat.node.internal.directory.InitialGroups;
 import io.concordat.node.internal.directory.InitialLimits;
+import io.concordat.node.internal.directory.InitialSettings;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.remote.Protocols;
 import io.concordat.storage.Volume;
@@ -77,14 +74,8 @@ public record ClusterInit(
                 .toList();
         byte[] id = new byte[16];
         random.nextBytes(id);
-        TreeMap<String, String> agreed = settingsOf(ConfigKey.Scope.CLUSTER);
-        List<String> services =
-                List.of(agreed.getOrDefault("services", "counter,lock,limiter").split("\\s*,\\s*"));
-        List<GroupEntry> groups = InitialGroups.of(services, agreed.getOrDefault("groups", ""));
-        agreed.keySet().removeAll(List.of("services", "protocol", "groups"));
-        InitialLimits.addToCluster(agreed, groups.size(), Settings.of(settingsOf(ConfigKey.Scope.NODE)));
-        InitialLimits.requireQuota(Settings.of(agreed), groups.size());
-        ConfigurationChecks.ofFrames(FrameLimits.of(ConfigKeys.limits(Settings.of(agreed)), entries.size()), null);
+        InitialSettings initial = InitialSettings.of(
+                settingsOf(ConfigKey.Scope.CLUSTER), Settings.of(settingsOf(ConfigKey.Scope.NODE)), nodes);
         ClusterFile cluster = new ClusterFile(
                         Bytes.wrap(id),
                         protocol,
@@ -93,14 +84,10 @@ public record ClusterInit(
                                 .map(file -> file.key().publicKey())
                                 .toList(),
                         List.of(admin.key().publicKey()),
-                        groups,
-                        Settings.of(agreed))
+                        initial.groups(),
+                        initial.agreed())
                 .withRevision(Revisions.NEWEST);
-        MachineCatalog.checkServices(services, cluster.settings());
-        ConfigKeys.limits(cluster.settings());
         ConfigurationChecks.ofPriorities(cluster.settings(), cluster.roster());
-        ConfigurationChecks.ofGroupLimits(
-                cluster.settings(), groups.stream().map(GroupEntry::name).toList());
         return OutputDirectory.fill(directory, () -> {
             writeAll(cluster, keys, programs, client, admin);
             return cluster;

@@ -26,6 +26,11 @@ public record NodeFile(int node, Settings settings) {
                     "there is no file " + file + ": " + directory + " is the directory of the whole cluster",
                     "the directory of one node, such as " + first);
         }
+        if (Files.notExists(file) && Files.exists(directory.resolve(KEY_FILE))) {
+            throw ConfigRefused.usage(
+                    "there is no file " + file + ", although the directory has a node's key",
+                    "a finished directory: run `concordat found` after `prepare`, or repeat an interrupted `join`");
+        }
         TomlFile toml = TomlFile.parse(TomlFile.content(file), file.toString(), false);
         SortedMap<String, String> settings = toml.flattened("", List.of("node"));
         ConfigKeys.check(settings, ConfigKey.Scope.NODE, NAME);

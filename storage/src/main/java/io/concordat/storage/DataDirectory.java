@@ -8,6 +8,7 @@ import io.concordat.storage.internal.legacy.FormatOneSlots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -52,6 +53,37 @@ public final class DataDirectory implements AutoCloseable {
             throw new StorageException(ErrorCode.STORAGE_FAILED, path + " is not empty");
         }
         new Identity(cluster, node, true).write(path.resolve("IDENTITY"));
+    }
+
+    /**
+     * Creates the directory of a founder whose cluster has no id yet, and returns the random nonce that stands in for
+     * that id. A further call returns the same nonce.
+     *
+     * @throws StorageException STORAGE_FAILED when there is something else
+     */
+    public static Bytes prepare(Path path) throws IOException {
+        Path file = path.resolve("IDENTITY");
+        if (Files.notExists(file) || Identity.read(file).node() != Identity.PREPARED) {
+            byte[] nonce = new byte[16];
+            new SecureRandom().nextBytes(nonce);
+            create(path, Bytes.wrap(nonce), Identity.PREPARED);
+        }
+        return Identity.read(file).cluster();
+    }
+
+    /**
+     * Turns a {@linkplain #prepare prepared} directory into that of a node that never ran. One atomic write replaces
+     * the nonce, so it works once. Without the nonce the node may have voted already, and nothing is written.
+     *
+     * @return whether the directory is {@linkplain #isFresh fresh} now
+     * @throws StorageException if it belongs to another cluster or node
+     */
+    public static boolean redeem(Path path, Bytes nonce, Bytes cluster, int node) throws IOException {
+        Path file = path.resolve("IDENTITY");
+        if (isFresh(path, nonce, Identity.PREPARED)) {
+            new Identity(cluster, node, true).write(file);
+        }
+        return Files.exists(file) && identity(path, cluster, node).fresh();
     }
 
     /** Locks a directory that is not created yet, as {@link #open} does. */
@@ -113,6 +145,13 @@ public final class DataDirectory implements AutoCloseable {
             return lost;
         }
         Identity found = Identity.read(file);
+        if (found.node() == Identity.PREPARED) {
+            throw new StorageException(
+                    ErrorCode.WRONG_IDENTITY,
+                    Advice.with(
+                            path + " was prepared for a founding, but node " + node + " is founded without it",
+                            "Check which volume is mounted there. Empty it to let the node recover from its peers."));
+        }
         if (!found.cluster().equals(cluster)) {
             throw new StorageException(
                     ErrorCode.WRONG_CLUSTER,
@@ -232,6 +271,9 @@ public final class DataDirectory implements AutoCloseable {
      * @param segments the log may be in segments
      */
     record Identity(Bytes cluster, int node, boolean fresh, int format, boolean segments) {
+        /** The node of a directory that has no cluster yet. Members are numbered from 1. */
+        private static final int PREPARED = 0;
+
         private static final int FORMAT = 2;
 
         /** As format 2, but logs and snapshots may hold entries of format 1. */

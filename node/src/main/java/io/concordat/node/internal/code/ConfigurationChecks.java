@@ -9,6 +9,7 @@ import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
+import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigKey;
@@ -42,14 +43,17 @@ public final class ConfigurationChecks {
                 throw ConfigRefused.usage(key + " has no effect among the settings", "a change of the " + key);
             }
         }
-        String protocol = configuration.roster().protocol();
-        Protocols.checkSettings(protocol, configuration.settings());
-        Limits limits = ConfigKeys.limits(configuration.settings());
+        ofProtocol(configuration.roster().protocol(), configuration.membership(), configuration.settings());
         ofGroupLimits(
                 configuration.settings(),
                 configuration.groups().stream().map(GroupDefinition::name).toList());
+    }
+
+    public static void ofProtocol(String protocol, Membership members, Settings agreed) {
+        Protocols.checkSettings(protocol, agreed);
+        Limits limits = ConfigKeys.limits(agreed);
         try {
-            Protocols.named(protocol).check(configuration.membership(), configuration.settings(), limits);
+            Protocols.named(protocol).check(members, agreed, limits);
         } catch (IllegalArgumentException e) {
             throw ConfigRefused.usage(String.valueOf(e.getMessage()), "");
         }

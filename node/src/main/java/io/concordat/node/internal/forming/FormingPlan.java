@@ -139,7 +139,8 @@ public record FormingPlan(
             throw ConfigRefused.usage(
                     "a cluster with " + protocol + " cannot form from a shared secret: every member could act as its"
                             + " administrator, and add members until it outvotes the others",
-                    "`concordat init --protocol " + protocol
+                    "`concordat prepare` and `found` (in Java, the class Founding); or `concordat init --protocol "
+                            + protocol
                             + "`; or form it with raft, add an administrator (`concordat"
                             + " client add --role admin --out DIR`) and with that key"
                             + " `concordat config set protocol pbft`");

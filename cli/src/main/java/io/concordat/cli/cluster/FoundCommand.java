@@ -1,0 +1,122 @@
+package io.concordat.cli.cluster;
+
+import io.concordat.cli.GroupSize;
+import io.concordat.cli.Output;
+import io.concordat.cli.ProtocolName;
+import io.concordat.cli.ResultCommand;
+import io.concordat.files.InputFile;
+import io.concordat.node.Founding;
+import io.concordat.node.Json;
+import io.concordat.runtime.internal.SavedText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The second step of a founding. */
+@Command(
+        name = "found",
+        description =
+                "Finish a prepared directory from the lines of all founders, and print the fingerprint to compare.",
+        footer = {
+            "",
+            "Examples:",
+            "  concordat found a a.txt b.txt c.txt d.txt --admin ops.txt --protocol pbft --dry-run",
+            "  concordat found a a.txt b.txt c.txt --admin ops.txt --protocol raft --group ledger"
+        })
+public final class FoundCommand extends ResultCommand {
+    /** Far more than a line has, even in UTF-16. */
+    private static final int LONGEST_FILE = 16 << 10;
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "The directory that was given to `concordat prepare`.")
+    private Path directory = Path.of("");
+
+    // One line per file, so that no founder can slip in further members.
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "FILE",
+            description = "For each founder, a file with its line; in any order.")
+    private List<Path> founders = new ArrayList<>();
+
+    @Option(
+            names = "--admin",
+            required = true,
+            paramLabel = "FILE",
+            description = "The file with the administrator's line.")
+    private Path admin = Path.of("");
+
+    @Option(
+            names = "--protocol",
+            required = true,
+            converter = ProtocolName.class,
+            paramLabel = "NAME",
+            description = "The protocol: raft or pbft.")
+    private String protocol = "";
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "A setting; repeatable. Agreed settings and jvm.heap must be equal at all parties.")
+    private Map<String, String> settings = new TreeMap<>();
+
+    @Option(
+            names = "--group",
+            split = ",",
+            paramLabel = "NAME",
+            description = "A group other than main, whose state machine your program supplies.")
+    private List<String> groups = List.of();
+
+    @Option(
+            names = "--dry-run",
+            description = "Check the lines and settings, print the fingerprint, and write nothing.")
+    private boolean dryRun;
+
+    @Override
+    public Integer call() throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (Path file : founders) {
+            lines.add(read(file));
+        }
+        groups.forEach(group -> settings.merge("groups", group, (given, more) -> given + "," + more));
+        Founding founding = new Founding(protocol, lines, read(admin), settings);
+        String result = "checked";
+        if (dryRun) {
+            founding.check();
+        } else {
+            result = found(founding);
+        }
+        String advice = GroupSize.advice(protocol, lines.size());
+        if (!advice.isEmpty()) {
+            Output.say("note: " + advice + ".");
+        }
+        output.result(
+                Json.object("result", result, "fingerprint", founding.fingerprint(), "members", founding.members()),
+                result + ": " + protocol + " with " + String.join(", ", founding.members()) + "\nfingerprint "
+                        + founding.fingerprint());
+        return 0;
+    }
+
+    private String found(Founding founding) throws IOException {
+        return switch (founding.found(directory)) {
+            case FOUNDED -> "founded";
+            case UNCHANGED -> "unchanged";
+            case WITHOUT_NONCE -> {
+                Output.say("WARNING: the data of " + directory + " lacks the nonce of its line. Without data, this"
+                        + " member starts as after a lost disk, and votes only when it has recovered from the others.");
+                yield "without-nonce";
+            }
+        };
+    }
+
+    private static String read(Path file) throws IOException {
+        try (InputFile in = InputFile.open(file)) {
+            return SavedText.decode(in.first(LONGEST_FILE).toArray());
+        }
+    }
+}

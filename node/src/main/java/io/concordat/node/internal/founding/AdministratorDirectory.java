@@ -1,0 +1,48 @@
+package io.concordat.node.internal.founding;
+
+import io.concordat.error.ErrorCode;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.NodeFile;
+import io.concordat.node.internal.directory.NewHome;
+import io.concordat.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/** The directory of the first administrator, who needs no nonce because it never votes. */
+public record AdministratorDirectory(Path path) {
+    public boolean isPrepared() {
+        return Files.exists(identity()) && Files.notExists(path.resolve(NodeFile.KEY_FILE));
+    }
+
+    /** Returns the line. */
+    public String prepare() throws IOException {
+        if (!isPrepared()) {
+            PartyFiles.requireOnly(path, Set.of(ClientFile.ADMIN));
+            DurableFiles.createDirectories(path);
+        }
+        return SignedLine.write(SignedLine.ADMINISTRATOR, List.of(), PartyFiles.clientKey(identity(), true));
+    }
+
+    /** Returns false if the directory has the cluster already. */
+    public boolean found(FoundingTerms terms) throws IOException {
+        if (PartyFiles.hasCluster(path, terms)) {
+            return false;
+        }
+        if (!ClientFile.read(identity()).key().publicKey().equals(terms.administrator())) {
+            throw new ConfigRefused(
+                    ErrorCode.WRONG_IDENTITY,
+                    "the administrator's line does not have the key in " + identity(),
+                    "the line that prepare prints for this directory");
+        }
+        new NewHome(path, terms.first()).write();
+        return true;
+    }
+
+    private Path identity() {
+        return path.resolve(ClientFile.ADMIN);
+    }
+}

@@ -1,0 +1,115 @@
+package io.concordat.node.internal.founding;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Revisions;
+import io.concordat.error.ErrorCode;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.NodeFile;
+import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.directory.NewHome;
+import io.concordat.node.internal.process.NodeShutdown;
+import io.concordat.remote.internal.forming.Peer;
+import io.concordat.storage.DataDirectory;
+import io.concordat.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Set;
+
+/**
+ * The directory of a founder. Its keys may outlive its data, and the same lines always give the same cluster. So only
+ * the nonce, which is stored with the data, shows that the keys have never voted there. Both steps can be repeated
+ * after a crash. Methods refuse with {@link ConfigRefused}.
+ */
+public final class FounderDirectory {
+    private static final String LINE = "founder.txt";
+    private static final Set<String> PREPARED = Set.of(LINE, NodeFile.KEY_FILE, ClientFile.NAME, NodeFile.DATA);
+
+    private final Path home;
+    private final Path data;
+
+    public FounderDirectory(Path home) {
+        this.home = home;
+        this.data = home.resolve(NodeFile.DATA);
+    }
+
+    /** Returns the line, once all that it names is durable. */
+    public String prepare(String member) throws IOException {
+        Peer peer = Founder.parsePeer(member);
+        if (has(LINE) && has(ClusterFile.NAME)) {
+            Peer founded = Founder.read(line()).peer();
+            if (!founded.equals(peer)) {
+                throw ConfigRefused.usage(
+                        home + " has founded a cluster as " + founded,
+                        "a new directory, or `concordat member move` for a new address");
+            }
+            return line();
+        }
+        PartyFiles.requireOnly(home, PREPARED);
+        AutoCloseable lock = DataDirectory.reserve(data);
+        try {
+            // The others may have founded with the published nonce, so it stays in the line if the data is lost.
+            Bytes nonce = has(LINE) ? Founder.read(line()).nonce() : DataDirectory.prepare(data);
+            if (!has(NodeFile.KEY_FILE)) {
+                DurableFiles.replaceSecret(
+                        home.resolve(NodeFile.KEY_FILE),
+                        Ed25519Key.generate(new SecureRandom()).pem());
+            }
+            Ed25519Key key = key();
+            Ed25519Key program = PartyFiles.clientKey(home.resolve(ClientFile.NAME), false);
+            Founder self = new Founder(peer, Revisions.NEWEST, nonce, program.publicKey(), key.publicKey());
+            String line = SignedLine.write(SignedLine.FOUNDER, self.fields(), key);
+            DurableFiles.replace(home.resolve(LINE), line + "\n");
+            return line;
+        } finally {
+            NodeShutdown.closeEach(lock);
+        }
+    }
+
+    /** Whether it is a finished directory of this cluster. Takes no lock, because its node may run. */
+    public boolean isFounded(FoundingTerms terms) {
+        return PartyFiles.hasCluster(home, terms) && has(NodeFile.NAME);
+    }
+
+    /** Returns whether the member begins fresh. */
+    public boolean found(FoundingTerms terms) throws IOException {
+        ClusterFile first = terms.first();
+        if (!has(NodeFile.KEY_FILE)) {
+            throw ConfigRefused.usage(
+                    home + " has no key of a founder or an administrator", "the directory that was given to prepare");
+        }
+        int node = terms.founders().stream().map(Founder::key).toList().indexOf(key().publicKey()) + 1;
+        if (node == 0) {
+            throw new ConfigRefused(
+                    ErrorCode.WRONG_IDENTITY,
+                    "none of the lines has the key of " + home,
+                    "the lines of all founders, including " + home.resolve(LINE));
+        }
+        AutoCloseable lock = DataDirectory.reserve(data);
+        try {
+            boolean fresh =
+                    DataDirectory.redeem(data, terms.founders().get(node - 1).nonce(), first.id(), node);
+            new NewHome(home, first)
+                    .nodeFile(new NodeFile(node, terms.own()).write())
+                    .write();
+            return fresh;
+        } finally {
+            NodeShutdown.closeEach(lock);
+        }
+    }
+
+    private boolean has(String name) {
+        return Files.exists(home.resolve(name));
+    }
+
+    private String line() throws IOException {
+        return Files.readString(home.resolve(LINE)).strip();
+    }
+
+    private Ed25519Key key() throws IOException {
+        return Ed25519Key.read(home.resolve(NodeFile.KEY_FILE));
+    }
+}

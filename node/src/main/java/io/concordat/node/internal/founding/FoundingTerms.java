@@ -1,0 +1,185 @@
+package io.concordat.node.internal.founding;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.change.internal.MemberKeys;
+import io.concordat.change.internal.RestoreFloor;
+import io.concordat.change.internal.Revisions;
+import io.concordat.config.Settings;
+import io.concordat.config.Settings.Units;
+import io.concordat.error.ErrorCode;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ClusterFile.NodeEntry;
+import io.concordat.files.ConfigKey;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.HostAddress;
+import io.concordat.node.internal.code.ConfigurationChecks;
+import io.concordat.node.internal.directory.InitialLimits;
+import io.concordat.node.internal.directory.InitialSettings;
+import io.concordat.remote.Protocols;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * All that the founders must agree on, in one order and one spelling. The cluster's id is a part of its hash, so
+ * founders with different terms never connect, and a new nonce always gives a new cluster. Immutable. Methods refuse
+ * with {@link ConfigRefused}.
+ */
+public final class FoundingTerms {
+    private static final String HEAP = "jvm.heap";
+    private static final int MOST_FOUNDERS = 63;
+
+    private final List<Founder> founders;
+    private final Bytes administrator;
+    private final String protocol;
+    private final SortedMap<String, String> agreed = new TreeMap<>();
+    private final SortedMap<String, String> own = new TreeMap<>();
+
+    public FoundingTerms(
+            String protocol, Collection<String> lines, String administrator, Map<String, String> settings) {
+        if (lines.isEmpty() || lines.size() > MOST_FOUNDERS) {
+            throw ConfigRefused.usage("a cluster of " + lines.size() + " founders", "1 to " + MOST_FOUNDERS);
+        }
+        this.protocol = Protocols.named(ClusterFile.protocolName(protocol)).name();
+        this.founders = lines.stream()
+                .map(Founder::read)
+                .sorted(Comparator.comparing(Founder::name))
+                .toList();
+        this.administrator = SignedLine.read(administrator, SignedLine.ADMINISTRATOR, List.of())
+                .key();
+        settings.forEach((name, value) -> {
+            ConfigKey key = ConfigKeys.named(name.strip());
+            (key.scope() == ConfigKey.Scope.NODE ? own : agreed).put(key.name(), key.portable(value.strip()));
+        });
+        Settings canonical = ConfigKeys.explicit(Settings.of(agreed));
+        agreed.replaceAll(
+                (key, value) -> ConfigKeys.OUTSIDE_SETTINGS.contains(key) ? sorted(value) : canonical.text(key, value));
+        InitialLimits.addToNode(own);
+        checkFounders();
+        checkSettings();
+        agreed.remove("protocol");
+    }
+
+    private static String sorted(String list) {
+        return Stream.of(list.split("\\s*,\\s*")).sorted().collect(Collectors.joining(","));
+    }
+
+    private void checkFounders() {
+        Map<Bytes, String> owners = new HashMap<>(Map.of(administrator, "the administrator"));
+        for (int i = 0; i < founders.size(); i++) {
+            Founder founder = founders.get(i);
+            for (Bytes value : List.of(founder.key(), founder.programKey(), founder.nonce())) {
+                String other = owners.put(value, founder.name());
+                if (other != null) {
+                    throw ConfigRefused.usage(
+                            "the lines of " + other + " and " + founder.name() + " have a key or a nonce in common",
+                            "each founder once, from a directory of its own");
+                }
+            }
+            founders.subList(0, i).forEach(earlier -> founder.peer().requireApartFrom(earlier.peer()));
+        }
+    }
+
+    private void checkSettings() {
+        Settings chosen = Settings.of(agreed);
+        if (!chosen.flag("tls", true) || !chosen.flag("signatures", true)) {
+            throw ConfigRefused.usage(
+                    "without TLS or signatures, one founder could act as another",
+                    "`concordat init --insecure` for measurements");
+        }
+        if (!ClusterFile.protocolName(chosen.text("protocol", protocol)).equals(protocol)) {
+            throw ConfigRefused.usage(
+                    "the protocol is given as " + protocol + " and as " + agreed.get("protocol"), "one protocol");
+        }
+        if (agreed.containsKey(RestoreFloor.KEY)) {
+            throw ConfigRefused.usage(RestoreFloor.KEY + " cannot be set", "--floor of restore or recover");
+        }
+    }
+
+    /** It contains no default, so that every release computes the same. */
+    public Hash fingerprint() {
+        List<String> terms = new ArrayList<>(List.of("concordat/founding/1", protocol, administrator.toHex()));
+        founders.forEach(founder -> terms.add(
+                String.join(" ", founder.fields()) + " " + founder.key().toHex()));
+        agreed.forEach((key, value) -> terms.add(key + "=" + value));
+        sharedHeap().forEach((key, value) -> terms.add(key + "=" + Units.bytes(value)));
+        return Hash.of(Bytes.utf8(
+                terms.stream().map(term -> term.length() + ":" + term).collect(Collectors.joining())));
+    }
+
+    public Bytes cluster() {
+        return fingerprint().bytes().slice(0, 16);
+    }
+
+    /** The only key of a node that is a term, because the agreed limits are fitted to it. */
+    private SortedMap<String, String> sharedHeap() {
+        SortedMap<String, String> heap = new TreeMap<>(own);
+        heap.keySet().retainAll(Set.of(HEAP));
+        return heap;
+    }
+
+    /** The first configuration. The defaults and limits of a build fit only its newest revision. */
+    public ClusterFile first() {
+        List<NodeEntry> nodes = new ArrayList<>();
+        SortedMap<Bytes, String> names = new TreeMap<>(Map.of(administrator, "admin"));
+        for (Founder founder : founders) {
+            if (founder.revision() != Revisions.NEWEST) {
+                throw new ConfigRefused(
+                        ErrorCode.WRONG_VERSION,
+                        founder.name() + " has prepared for engine revision " + founder.revision()
+                                + ", but this release founds clusters with " + Revisions.NEWEST,
+                        "one release at all founders; prepare again after changing it");
+            }
+            HostAddress at = founder.peer().address();
+            nodes.add(new NodeEntry(nodes.size() + 1, at.host(), at.port(), at.port() + 1, founder.key()));
+            names.put(founder.key(), founder.name());
+            names.put(founder.programKey(), MemberKeys.nameFor(founder.name()));
+        }
+        SortedMap<String, String> ofEachNode = sharedHeap();
+        InitialLimits.addToNode(ofEachNode);
+        InitialSettings initial = InitialSettings.of(agreed, Settings.of(ofEachNode), nodes.size());
+        List<Bytes> programs = founders.stream().map(Founder::programKey).toList();
+        ClusterFile first = new ClusterFile(
+                        cluster(),
+                        protocol,
+                        nodes,
+                        programs,
+                        List.of(administrator),
+                        initial.groups(),
+                        initial.agreed())
+                .withNames(names)
+                .withRevision(Revisions.NEWEST);
+        ConfigurationChecks.ofPriorities(first.settings(), first.roster());
+        ConfigurationChecks.ofProtocol(protocol, first.genesis(), first.settings());
+        return first;
+    }
+
+    /** As {@code NAME=HOST:PORT}. */
+    public List<String> members() {
+        return founders.stream().map(founder -> founder.peer().toString()).toList();
+    }
+
+    /** In the order of their numbers, from 1. */
+    List<Founder> founders() {
+        return founders;
+    }
+
+    Bytes administrator() {
+        return administrator;
+    }
+
+    /** For this founder's {@code node.toml}. */
+    Settings own() {
+        return Settings.of(own);
+    }
+}

@@ -1,0 +1,244 @@
+package io.concordat.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.Concordat;
+import io.concordat.api.Node;
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.EnrolledClient;
+import io.concordat.error.StartRefused;
+import io.concordat.files.ClusterFile;
+import io.concordat.node.Founding.Result;
+import io.concordat.remote.ConcordatAdmin;
+import io.concordat.storage.DataDirectory;
+import io.concordat.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FoundingTest {
+    private static final List<String> NAMES = List.of("a", "b", "c", "d");
+    private static final Map<String, String> SETTINGS = Map.of("groups", "tally");
+
+    @TempDir
+    Path root;
+
+    private final List<String> lines = new ArrayList<>();
+    private final List<Node> nodes = new ArrayList<>();
+    private String admin;
+    private Path a;
+
+    @BeforeEach
+    void prepare() throws IOException {
+        for (String name : NAMES) {
+            lines.add(Founding.prepare(root.resolve(name), name + "=127.0.0.1:" + PortAllocator.freeRun(2)));
+        }
+        admin = Founding.prepareAdministrator(root.resolve("ops"));
+        a = root.resolve("a");
+    }
+
+    @AfterEach
+    void close() {
+        nodes.forEach(Node::close);
+    }
+
+    private Founding with(Map<String, String> settings) {
+        return new Founding("pbft", lines, admin, settings);
+    }
+
+    private Founding withLast(String line) {
+        return new Founding("pbft", List.of(lines.get(0), lines.get(1), lines.get(2), line), admin, SETTINGS);
+    }
+
+    private boolean startsFresh() throws IOException {
+        try (DataDirectory data = DataDirectory.open(
+                a.resolve("data"), ClusterFile.read(a.resolve("cluster.toml")).id(), 1)) {
+            return data.fresh();
+        }
+    }
+
+    private static void delete(Path home, String... names) throws IOException {
+        for (String name : names) {
+            DurableFiles.deleteTree(home.resolve(name));
+        }
+    }
+
+    private Node start(String name) throws StartRefused {
+        Node node = Concordat.node(root.resolve(name))
+                .set("client.timeout", "60s")
+                .host("tally", Tally::new)
+                .start();
+        nodes.add(node);
+        return node;
+    }
+
+    @Tag("slow")
+    @Test
+    void pbftFoundersServeAndACorrectedOneRecovers() throws Exception {
+        foundWithOneMistake("pbft");
+    }
+
+    @Tag("nightly")
+    @Test
+    void raftFoundersServeAndACorrectedOneRecovers() throws Exception {
+        foundWithOneMistake("raft");
+    }
+
+    private void foundWithOneMistake(String protocol) throws Exception {
+        Founding founding = new Founding(protocol, lines, admin, SETTINGS);
+        for (String name : NAMES.subList(0, 3)) {
+            founding.found(root.resolve(name));
+            start(name);
+        }
+        Path d = root.resolve("d");
+        new Founding(protocol, lines, admin, Map.of("groups", "tally", "jvm.heap", "1GiB")).found(d);
+        try (Node outside = start("d")) {
+            assertThat(nodes.get(0).group("tally").submit(Bytes.utf8("x")).get())
+                    .isEqualTo(new Outcome.Reply(Bytes.utf8("1")));
+            assertThat(outside.ready()).isFalse();
+        }
+
+        delete(d, "data", "node.toml", "cluster.toml");
+        assertThat(founding.found(d)).isEqualTo(Result.WITHOUT_NONCE);
+        Node corrected = start("d");
+        Eventually.eventually("it recovers", corrected::ready);
+        assertThat(corrected.group("tally").submit(Bytes.utf8("y")).get())
+                .isEqualTo(new Outcome.Reply(Bytes.utf8("2")));
+
+        founding.found(root.resolve("ops"));
+        try (ConcordatAdmin ops = ConcordatAdmin.connect(root.resolve("ops/admin.toml"))) {
+            assertThat(ops.set("limits.name-bytes", "1KiB").clients())
+                    .filteredOn(EnrolledClient::admin)
+                    .extracting(EnrolledClient::name)
+                    .containsExactly("admin");
+        }
+        assertThat(Founding.prepare(a, founding.members().get(0))).isEqualTo(lines.get(0));
+        assertThat(founding.found(a)).isEqualTo(Result.UNCHANGED);
+    }
+
+    @Test
+    void orderSpellingAndOwnSettingsDoNotChangeTheCluster() throws IOException {
+        Founding one = with(Map.of("groups", "x,y", "jvm.heap", "1GiB", "pbft.request-timeout", "3s"));
+        Collections.reverse(lines);
+        lines.replaceAll(line -> line.replace(" ", "\r\n"));
+        Founding other = with(Map.of(
+                "groups",
+                "y, x",
+                "jvm.heap",
+                "1024MiB",
+                "pbft.request-timeout",
+                "3000ms",
+                "changes.kept-bytes",
+                "200MiB"));
+
+        assertThat(other.fingerprint()).isEqualTo(one.fingerprint());
+        one.found(a);
+        other.found(root.resolve("b"));
+        assertThat(root.resolve("b/cluster.toml")).hasSameTextualContentAs(a.resolve("cluster.toml"));
+        assertThat(root.resolve("b/node.toml")).content().contains("200MiB");
+    }
+
+    @Test
+    void everyTermChangesTheCluster() throws IOException {
+        Path d = root.resolve("d");
+        String moved = Founding.prepare(d, "d=127.0.0.1:1");
+        delete(d, "data", "founder.txt");
+        String withNewNonce = Founding.prepare(d, "d=127.0.0.1:1");
+
+        assertThat(List.of(
+                        with(SETTINGS),
+                        with(Map.of()),
+                        with(Map.of("jvm.heap", "1GiB")),
+                        with(Map.of("pbft.request-timeout", "3s")),
+                        withLast(moved),
+                        withLast(withNewNonce),
+                        new Founding("raft", lines, admin, SETTINGS),
+                        new Founding("pbft", lines, Founding.prepareAdministrator(root.resolve("other")), SETTINGS)))
+                .extracting(Founding::fingerprint)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void keysThatOutliveTheirDataNeverStartFreshAgain() throws IOException {
+        Founding founding = with(SETTINGS);
+        founding.found(a);
+        delete(a, "data", "node.toml", "cluster.toml");
+
+        assertThat(Founding.prepare(a, founding.members().get(0))).isEqualTo(lines.get(0));
+        assertThat(founding.found(a)).isEqualTo(Result.WITHOUT_NONCE);
+        assertThat(startsFresh()).isFalse();
+    }
+
+    @Test
+    void aNewNonceDoesNotStandInForThePublishedOne() throws IOException {
+        Founding founding = with(SETTINGS);
+        delete(a, "data", "founder.txt");
+        Founding.prepare(a, founding.members().get(0));
+
+        assertThatThrownBy(() -> founding.found(a)).hasMessageContaining("was prepared for a founding");
+    }
+
+    @Test
+    void interruptedStepsAreFinishedButOnlyWithTheSameTerms() throws IOException {
+        Founding founding = with(SETTINGS);
+        Files.move(a.resolve("founder.txt"), a.resolve("founder.txt.part"));
+        assertThat(Founding.prepare(a, founding.members().get(0))).isEqualTo(lines.get(0));
+        founding.found(a);
+        delete(a, "node.toml", "cluster.toml");
+
+        assertThatThrownBy(() -> start("a")).hasMessageContaining("concordat found");
+        assertThatThrownBy(() -> with(Map.of()).found(a)).hasMessageContaining("belongs to cluster");
+        assertThat(founding.found(a)).isEqualTo(Result.FOUNDED);
+        assertThat(startsFresh()).isTrue();
+    }
+
+    @Test
+    void noFounderCountsTwice() throws IOException {
+        String renamed = Founding.prepare(a, "e=127.0.0.1:1");
+        String namesake = Founding.prepare(root.resolve("e"), "a=127.0.0.1:1");
+        String neighbour = Founding.prepare(
+                root.resolve("f"), "f" + with(SETTINGS).members().get(0));
+
+        assertThatThrownBy(() -> withLast(renamed)).hasMessageContaining("in common");
+        assertThatThrownBy(() -> withLast(namesake)).hasMessageContaining("the name 'a'");
+        assertThatThrownBy(() -> withLast(neighbour)).hasMessageContaining("share a port");
+        assertThatThrownBy(() -> withLast(lines.get(3) + "\n" + namesake)).hasMessageContaining("exactly one");
+    }
+
+    @Test
+    void aChangedOrWrongLineIsRefused() throws IOException {
+        assertThatThrownBy(() -> withLast(lines.get(3).replace(" d=", " e="))).hasMessageContaining("signature");
+        for (String text :
+                List.of("", admin, lines.get(3).substring(0, 200), Files.readString(a.resolve("node.key")))) {
+            assertThatThrownBy(() -> withLast(text))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageNotContaining("PRIVATE");
+        }
+    }
+
+    @Test
+    void aRefusalLeavesTheNonceUnused() throws IOException {
+        assertThatThrownBy(() -> with(Map.of("tls", "false"))).hasMessageContaining("TLS");
+        assertThatThrownBy(() -> with(Map.of("protocol", "raft"))).hasMessageContaining("pbft and as raft");
+        assertThatThrownBy(() -> with(Map.of("limits.state-bytes", "8GiB")).found(a))
+                .hasMessageContaining("heap");
+        assertThatThrownBy(() -> new Founding("raft", lines.subList(1, 4), admin, SETTINGS).found(a))
+                .hasMessageContaining("none of the lines");
+        assertThatThrownBy(() -> Founding.prepare(a, "2=127.0.0.1:1")).hasMessageContaining("not a number");
+        assertThatThrownBy(() -> Founding.prepare(root, "e=127.0.0.1:1")).hasMessageContaining("nothing was touched");
+        assertThatThrownBy(() -> Founding.prepareAdministrator(a)).hasMessageContaining("nothing was touched");
+
+        assertThat(with(SETTINGS).found(a)).isEqualTo(Result.FOUNDED);
+    }
+}
