@@ -154,7 +154,14 @@ final class ChangingNodes {
                 .filter(node -> !node(node).silent)
                 .forEach(node -> ready.put(node, 1L));
         Handover handover = new Handover(
-                history.context(history.epoch()), 10 * next.epoch(), Hash.ZERO, 0, next.roster(), next.digest(), ready);
+                history.context(history.epoch()),
+                10 * next.epoch(),
+                Hash.ZERO,
+                0,
+                next.roster(),
+                next.digest(),
+                ready,
+                history.epoch() + 1);
         SortedMap<Integer, Bytes> signatures = new TreeMap<>();
         signers.forEach(node -> signatures.put(node, signer(node).sign(handover.signedBytes())));
         return new EpochUpdate(List.of(new HandoverCertificate(handover, signatures)), next);

@@ -5,7 +5,9 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.CharterIndex;
 import io.concordat.change.internal.ConfigurationEntries;
+import io.concordat.change.internal.GroupEpochs;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.GroupRegistry;
 import io.concordat.change.internal.RightsTable;
@@ -48,6 +50,11 @@ public final class Configuration {
     private final Bytes encoded;
     private final Hash digest;
 
+    /** It is true only of this content, so every edit drops it. */
+    private final GroupEpochs epochs;
+
+    private volatile @Nullable CharterIndex index;
+
     private record Content(
             long epoch,
             int revision,
@@ -80,10 +87,19 @@ public final class Configuration {
     }
 
     private Configuration(Content content) {
+        this(content, GroupEpochs.NONE);
+    }
+
+    private Configuration(Content content, GroupEpochs epochs) {
+        if (content.revision < GroupEpochs.REVISION && !epochs.equals(GroupEpochs.NONE)) {
+            throw new IllegalArgumentException(
+                    "under engine revision " + content.revision + " all groups have one epoch");
+        }
+        this.epochs = epochs;
         this.content = content;
         this.numbers = content.groups.stream().mapToInt(GroupDefinition::id).toArray();
         SortedMap<String, String> entries =
-                new ConfigurationEntries(content.settings, content.rights, content.registry).encode();
+                new ConfigurationEntries(content.settings, content.rights, content.registry, epochs).encode();
         ByteWriter out = new ByteWriter(2_048)
                 .u8(FORMAT)
                 .u64(content.epoch)
@@ -112,6 +128,71 @@ public final class Configuration {
 
     public long epoch() {
         return content.epoch;
+    }
+
+    /**
+     * The epoch in which the group with this number runs: that of the last change that has concerned it. For the first
+     * group, and before engine revision 6, it is {@link #epoch()}.
+     */
+    public long epochOf(int group) {
+        int at = Arrays.binarySearch(numbers, group);
+        return at < 0 ? epoch() : epochs.epochOf(groups().get(at), epoch());
+    }
+
+    /**
+     * The part by which the group with this number runs, in {@link #epochOf its epoch}: the members, the revision, its
+     * own definition and settings, and the keys with a right in it. It is the whole configuration for the first group,
+     * in epoch 0, and before engine revision 6.
+     */
+    public Configuration charterOf(int group) {
+        return group == 0 || !hasCharters() ? this : new Configuration(charter(group, epochOf(group)));
+    }
+
+    private boolean hasCharters() {
+        return epoch() > 0 && revision() >= GroupEpochs.REVISION;
+    }
+
+    /** Replicas execute their logs by it, so what it contains is part of the revision. */
+    private Content charter(int id, long epoch) {
+        GroupDefinition own = group(id).orElseThrow(() -> new IllegalArgumentException("there is no group " + id));
+        CharterIndex parts = index;
+        if (parts == null) {
+            parts = new CharterIndex(clients(), content.rights, settings());
+            index = parts;
+        }
+        return new Content(
+                epoch,
+                revision(),
+                lastNode(),
+                roster(),
+                parts.clients(id),
+                List.of(own),
+                parts.settings(own.name()),
+                parts.rights(id),
+                content.registry.only(id));
+    }
+
+    /**
+     * This configuration as the successor of {@code present}: each group whose {@linkplain #charterOf charter} is the
+     * same in both keeps its epoch. If nothing at all differs, every group gets a new one. A change calls this by
+     * itself; a program may call it to see beforehand which groups will pause.
+     */
+    public Configuration after(Configuration present) {
+        if (!hasCharters() || !present.hasCharters() || content.equals(present.next().content)) {
+            return new Configuration(content);
+        }
+        List<GroupDefinition> others =
+                groups().stream().filter(group -> group.id() != 0).toList();
+        return new Configuration(
+                content,
+                GroupEpochs.of(
+                        epoch(),
+                        others,
+                        group -> keepsCharter(group.id(), present) ? present.epochOf(group.id()) : epoch()));
+    }
+
+    private boolean keepsCharter(int group, Configuration present) {
+        return present.group(group).isPresent() && charter(group, 0).equals(present.charter(group, 0));
     }
 
     /** The revision of the rules by which the engine executes commands. */
@@ -442,7 +523,10 @@ public final class Configuration {
             }
         }
         Configuration decoded = parse(encoded);
-        RECENT.set(Math.floorMod(decoded.epoch(), RECENT.length()), decoded);
+        // A charter is of no use to other groups.
+        if (decoded.group(0).isPresent()) {
+            RECENT.set(Math.floorMod(decoded.epoch(), RECENT.length()), decoded);
+        }
         return decoded;
     }
 
@@ -461,16 +545,18 @@ public final class Configuration {
             List<EnrolledClient> clients = in.list(36, EnrolledClient::decode);
             List<GroupDefinition> groups = in.list(24, GroupDefinition::decode);
             ConfigurationEntries entries = ConfigurationEntries.decode(entries(in));
-            Configuration decoded = new Configuration(new Content(
-                    epoch,
-                    revision,
-                    lastNode,
-                    roster,
-                    clients,
-                    groups,
-                    entries.settings(),
-                    entries.rights(),
-                    entries.registry()));
+            Configuration decoded = new Configuration(
+                    new Content(
+                            epoch,
+                            revision,
+                            lastNode,
+                            roster,
+                            clients,
+                            groups,
+                            entries.settings(),
+                            entries.rights(),
+                            entries.registry()),
+                    entries.epochs());
             if (!decoded.encoded.equals(encoded)) {
                 throw new MalformedException("a configuration that is not in its canonical encoding");
             }

@@ -14,6 +14,7 @@ public final class Budget {
     private final @Nullable Budget whole;
     private final AtomicLong most;
     private final AtomicLong taken = new AtomicLong();
+    private volatile boolean separate;
 
     /** {@code most}: in bytes or another unit. */
     public Budget(long most) {
@@ -35,11 +36,17 @@ public final class Budget {
         most.set(bound);
     }
 
+    /** While {@code apart}, each part has the bound to itself, as if it were the whole. What is taken stays taken. */
+    public void separateParts(boolean apart) {
+        separate = apart;
+    }
+
     /** Takes {@code amount}, or returns false and takes nothing. */
     public boolean take(long amount) {
         long held = 0;
         for (Budget level = this; level != null; level = level.whole) {
-            held += level.taken.addAndGet(amount);
+            long ofLevel = level.taken.addAndGet(amount);
+            held += sharesWith(level) ? ofLevel : 0;
         }
         if (held > most.get()) {
             giveBack(amount);
@@ -48,11 +55,15 @@ public final class Budget {
         return true;
     }
 
+    private boolean sharesWith(Budget level) {
+        return level == this || !level.separate;
+    }
+
     /** The most that {@link #take} grants this part when nothing else is taken. */
     public long mostAtOnce() {
         int levels = 0;
         for (Budget level = this; level != null; level = level.whole) {
-            levels++;
+            levels += sharesWith(level) ? 1 : 0;
         }
         return most.get() / levels;
     }
@@ -74,7 +85,7 @@ public final class Budget {
     public long left() {
         long held = 0;
         for (Budget level = this; level != null; level = level.whole) {
-            held += level.taken.get();
+            held += sharesWith(level) ? level.taken.get() : 0;
         }
         return most.get() - held;
     }

@@ -49,7 +49,8 @@ final class Clusters {
                 5,
                 next.roster(),
                 next.digest(),
-                new TreeMap<>());
+                new TreeMap<>(),
+                next.epoch());
         TreeMap<Integer, Bytes> signatures = new TreeMap<>();
         for (int node : signers) {
             signatures.put(node, signer(node).sign(handover.signedBytes()));

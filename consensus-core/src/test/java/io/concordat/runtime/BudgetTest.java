@@ -66,4 +66,22 @@ class BudgetTest {
         part.giveBack(900);
         assertThat(part.left()).isEqualTo(1_050);
     }
+
+    @Test
+    void separatePartsHaveTheBoundToThemselvesUntilTheyMustShareIt() {
+        Budget node = new Budget(100);
+        node.separateParts(true);
+        Budget one = node.part();
+        Budget other = node.part();
+
+        assertThat(one.mostAtOnce()).isEqualTo(100);
+        assertThat(one.take(100)).isTrue();
+        assertThat(one.take(1)).isFalse();
+        assertThat(other.left()).isEqualTo(100);
+
+        node.separateParts(false);
+        assertThat(other.take(1)).isFalse();
+        one.giveBack(100);
+        assertThat(other.take(50)).isTrue();
+    }
 }

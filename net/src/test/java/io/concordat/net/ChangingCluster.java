@@ -164,7 +164,8 @@ public final class ChangingCluster implements AutoCloseable {
                 0,
                 configuration.roster(),
                 configuration.digest(),
-                new TreeMap<>());
+                new TreeMap<>(),
+                before.epoch() + 1);
         SortedMap<Integer, Bytes> signatures = new TreeMap<>();
         for (ClusterMember voter : before.roster().voters()) {
             Bytes seed = Objects.requireNonNull(keys.get(voter.key())).seed();

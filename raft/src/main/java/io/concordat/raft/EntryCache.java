@@ -17,7 +17,7 @@ final class EntryCache {
     private static final int SPARE_PART = 8;
 
     private final TreeMap<Long, Cached> entries = new TreeMap<>();
-    private final int maxBytes;
+    private int maxBytes;
     private long last;
     private long bytes;
 
@@ -39,6 +39,11 @@ final class EntryCache {
         last++;
         entries.put(last, new Cached(entry, (before == null ? 0 : before.end()) + entry.size()));
         bytes += entry.batch().heapBytes();
+        evict(durable);
+    }
+
+    void resize(int bound, long durable) {
+        maxBytes = bound;
         evict(durable);
     }
 

@@ -55,7 +55,7 @@ record RaftConfig(
                 Math.min(ownHeartbeat, election / 2),
                 Math.min(limits.batchBytes(), limits.peerFrameBytes() / 2), // each entry has a header too
                 limits.peerWindowBytes(),
-                limits.entryCacheBytes() / 2, // the other half is for what a snapshot retains
+                forEntries(limits.entryCacheBytes()),
                 (int) Math.min(4L * limits.batchBytes(), limits.pendingBytes()),
                 limits.pendingReads(),
                 settings.bytes("snapshot.trailing-log", "256MiB"),
@@ -98,5 +98,10 @@ record RaftConfig(
             throw new IllegalArgumentException("raft.max-clock-drift is 0 to 500000 parts per million, not " + drift);
         }
         return election / (MILLION + drift) * (MILLION - drift);
+    }
+
+    /** The other half is for what a snapshot retains. */
+    static int forEntries(int entryCacheBytes) {
+        return entryCacheBytes / 2;
     }
 }

@@ -12,6 +12,7 @@ import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotRequests;
 import io.concordat.protocol.StepOutput;
+import io.concordat.runtime.internal.ResizableCache;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
  * Raft with pre-vote, check-quorum and ReadIndex (thesis §9.6, §6.2, §6.4). Each step takes one event, lets the current
  * role act, and returns one write and the other effects. Confined to its replica's loop.
  */
-public final class RaftProtocol implements Protocol {
+public final class RaftProtocol implements Protocol, ResizableCache {
     private final StepOutput out;
     private final RaftCore core;
     private final Roles roles;
@@ -149,6 +150,11 @@ public final class RaftProtocol implements Protocol {
         if (roles.current() instanceof Leader leader) {
             leader.announceCommit();
         }
+    }
+
+    @Override
+    public void resizeCache(int bytes) {
+        core.log.cache.resize(RaftConfig.forEntries(bytes), core.log.writes.durable());
     }
 
     @Override

@@ -61,7 +61,8 @@ class EpochsFileTest {
                 0,
                 next.roster(),
                 next.digest(),
-                new TreeMap<>());
+                new TreeMap<>(),
+                history.epoch() + 1);
         HandoverCertificate signed =
                 new HandoverCertificate(handover, new TreeMap<>(Map.of(1, member.sign(handover.signedBytes()))));
         return history.extend(new EpochUpdate(List.of(signed), next), new Ed25519Verifier());

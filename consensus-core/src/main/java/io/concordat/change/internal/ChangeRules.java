@@ -1,5 +1,6 @@
 package io.concordat.change.internal;
 
+import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeRules {
     private static final int LEAST_BYZANTINE_VOTERS = 4;
     private static final int MAX_CLIENTS = 1_024;
+
+    /** Of a member's statement or signature, and of its place in a handover. */
+    private static final int BYTES_PER_MEMBER = 160;
 
     /** Connections and signed bundles outlive an epoch. */
     private static final List<String> FIXED_FLAGS = List.of("tls", "signatures");
@@ -52,7 +56,23 @@ public final class ChangeRules {
         reason = reason == null ? ofMembers(present, next) : reason;
         reason = reason == null ? ClientRights.violation(present, next) : reason;
         reason = reason == null ? LeaderPriorities.violation(present, next) : reason;
-        return reason == null ? GroupRules.violation(present, next) : reason;
+        reason = reason == null ? GroupRules.violation(present, next) : reason;
+        return reason == null ? ofEpochs(present, next) : reason;
+    }
+
+    /** It is always safe to let every group hand over. */
+    private static @Nullable String ofEpochs(Configuration present, Configuration next) {
+        boolean concernsAll = next.groups().stream().allMatch(group -> GroupEpochs.concerns(next, group.id()));
+        return concernsAll || next.equals(next.after(present))
+                ? null
+                : "the change lists other epochs for the groups than their charters require";
+    }
+
+    /** The size of the bundle that carries {@code next}, with the members' statements or with its certificate. */
+    public static int bundleBytes(Configuration next) {
+        return next.encode().length()
+                + next.roster().encode(new ByteWriter(1_024)).size()
+                + (next.roster().members().size() + 4) * BYTES_PER_MEMBER;
     }
 
     private static @Nullable String ofProtocol(Roster present, Configuration next) {

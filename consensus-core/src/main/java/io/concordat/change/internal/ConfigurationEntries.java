@@ -11,12 +11,13 @@ import java.util.TreeMap;
  * and check its digest. They refuse another format and further bytes, but keep texts with names that they do not know.
  * So a new part can only be such a text. No other class knows its name, and no setting can have that name.
  */
-public record ConfigurationEntries(Settings settings, RightsTable rights, GroupRegistry registry) {
+public record ConfigurationEntries(Settings settings, RightsTable rights, GroupRegistry registry, GroupEpochs epochs) {
     private static final String RIGHTS = "clients.rights";
     private static final String REGISTRY = "groups.registry";
+    private static final String EPOCHS = "groups.epochs";
 
     public ConfigurationEntries {
-        for (String name : List.of(RIGHTS, REGISTRY)) {
+        for (String name : List.of(RIGHTS, REGISTRY, EPOCHS)) {
             if (settings.values().containsKey(name)) {
                 throw new IllegalArgumentException(name + " is no setting");
             }
@@ -32,6 +33,9 @@ public record ConfigurationEntries(Settings settings, RightsTable rights, GroupR
         if (!registry.equals(GroupRegistry.NONE)) {
             texts.put(REGISTRY, registry.encode());
         }
+        if (!epochs.equals(GroupEpochs.NONE)) {
+            texts.put(EPOCHS, epochs.encode());
+        }
         return texts;
     }
 
@@ -40,7 +44,11 @@ public record ConfigurationEntries(Settings settings, RightsTable rights, GroupR
         SortedMap<String, String> settings = new TreeMap<>(texts);
         RightsTable rights = RightsTable.decode(Objects.requireNonNullElse(settings.remove(RIGHTS), ""));
         String registry = settings.remove(REGISTRY);
+        String epochs = settings.remove(EPOCHS);
         return new ConfigurationEntries(
-                new Settings(settings), rights, registry == null ? GroupRegistry.NONE : GroupRegistry.decode(registry));
+                new Settings(settings),
+                rights,
+                registry == null ? GroupRegistry.NONE : GroupRegistry.decode(registry),
+                epochs == null ? GroupEpochs.NONE : GroupEpochs.decode(epochs));
     }
 }

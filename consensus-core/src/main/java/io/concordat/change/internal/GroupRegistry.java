@@ -82,6 +82,13 @@ public record GroupRegistry(
         return origins.getOrDefault(group, Origin.PLAIN);
     }
 
+    /** What the charter of {@code group} holds: its origin and its type. */
+    public GroupRegistry only(int group) {
+        TreeMap<String, String> own = new TreeMap<>(types);
+        own.keySet().retainAll(List.of(of(group).type));
+        return NONE.withTypes(own).with(List.of(group), of(group));
+    }
+
     public GroupRegistry withTypes(SortedMap<String, String> other) {
         return new GroupRegistry(other, origins, lastGroup, floor);
     }

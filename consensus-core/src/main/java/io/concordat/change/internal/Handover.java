@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param next who continues
  * @param configuration the digest of the next {@code Configuration}
  * @param ready the incarnation in each {@link Ready}, by node. No earlier one can have voted in the next epoch
+ * @param nextEpoch a group other than group 0 skips the epochs that do not concern it
  */
 public record Handover(
         GroupContext ended,
@@ -28,15 +29,15 @@ public record Handover(
         long clusterNanos,
         Roster next,
         Hash configuration,
-        SortedMap<Integer, Long> ready) {
+        SortedMap<Integer, Long> ready,
+        long nextEpoch) {
     private static final Bytes DOMAIN = Bytes.utf8("concordat/handover/1\n");
+
+    /** Stands before the index, which is never negative, and is followed by the next epoch. */
+    private static final long SKIPS = Long.MIN_VALUE;
 
     public Handover {
         ready = Collections.unmodifiableSortedMap(new TreeMap<>(ready));
-    }
-
-    public long nextEpoch() {
-        return ended.epoch() + 1;
     }
 
     /** Where the log of the next epoch begins. Terms count from 0 again. */
@@ -49,20 +50,30 @@ public record Handover(
     }
 
     public ByteWriter encode(ByteWriter out) {
-        out.raw(ended.prefix()).u64(index).raw(hash.bytes()).u64(clusterNanos);
+        out.raw(ended.prefix());
+        if (nextEpoch != ended.epoch() + 1) {
+            out.u64(SKIPS).u64(nextEpoch);
+        }
+        out.u64(index).raw(hash.bytes()).u64(clusterNanos);
         return next.encode(out).raw(configuration.bytes()).list(ready.entrySet(), (each, to) -> to.u32(each.getKey())
                 .u64(each.getValue()));
     }
 
     public static Handover decode(ByteReader in) throws MalformedException {
-        Handover decoded = new Handover(
-                new GroupContext(in.raw(GroupContext.CLUSTER_ID_LENGTH).compact(), in.u32(), in.u64()),
-                in.u64(),
-                hash(in),
-                in.u64(),
-                Roster.decode(in),
-                hash(in),
-                ready(in));
+        GroupContext ended =
+                new GroupContext(in.raw(GroupContext.CLUSTER_ID_LENGTH).compact(), in.u32(), in.u64());
+        long nextEpoch = ended.epoch() + 1;
+        long index = in.u64();
+        if (index == SKIPS) {
+            nextEpoch = in.u64();
+            index = in.u64();
+            if (ended.group() == 0 || nextEpoch <= ended.epoch() + 1) {
+                throw new MalformedException(
+                        "group " + ended.group() + " cannot skip from epoch " + ended.epoch() + " to " + nextEpoch);
+            }
+        }
+        Handover decoded =
+                new Handover(ended, index, hash(in), in.u64(), Roster.decode(in), hash(in), ready(in), nextEpoch);
         // Epoch 0 is empty in a cluster that began as a group of one of an earlier release.
         if (decoded.ended.epoch() < 0
                 || decoded.index < (decoded.ended.epoch() == 0 ? 0 : 1)

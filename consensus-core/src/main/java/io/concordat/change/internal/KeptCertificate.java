@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A verified certificate in the heap. Every group of a node keeps one for each epoch, so they share their rosters, and
- * the old ones, which only a member that is far behind asks for, are packed into a quarter of the space.
+ * A verified certificate in the heap. Every group of a node keeps one for each of its epochs, so they share their
+ * rosters, and the old ones, which only a member that is far behind asks for, are packed into a quarter of the space.
  */
 sealed interface KeptCertificate {
     Roster next();
@@ -31,7 +31,8 @@ sealed interface KeptCertificate {
                         own.clusterNanos(),
                         next,
                         own.configuration(),
-                        own.ready()),
+                        own.ready(),
+                        own.nextEpoch()),
                 certificate.signatures()));
     }
 
@@ -40,6 +41,7 @@ sealed interface KeptCertificate {
         Handover own = whole.handover();
         ByteWriter out = new ByteWriter(512)
                 .raw(own.ended().prefix())
+                .u64(own.nextEpoch())
                 .u64(own.index())
                 .raw(own.hash().bytes())
                 .u64(own.clusterNanos())
@@ -70,6 +72,7 @@ sealed interface KeptCertificate {
 
         private HandoverCertificate unpack(ByteReader in) throws MalformedException {
             GroupContext ended = new GroupContext(in.raw(GroupContext.CLUSTER_ID_LENGTH), in.u32(), in.u64());
+            long nextEpoch = in.u64();
             long index = in.u64();
             Hash hash = new Hash(in.raw(Hash.LENGTH));
             long clusterNanos = in.u64();
@@ -83,7 +86,7 @@ sealed interface KeptCertificate {
                 signatures.put(in.u32(), in.sized(in.remaining()));
             }
             return new HandoverCertificate(
-                    new Handover(ended, index, hash, clusterNanos, next, configuration, ready), signatures);
+                    new Handover(ended, index, hash, clusterNanos, next, configuration, ready, nextEpoch), signatures);
         }
     }
 }

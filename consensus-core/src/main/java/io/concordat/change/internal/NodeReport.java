@@ -24,7 +24,7 @@ public record NodeReport(
     /**
      * One group at the node.
      *
-     * @param epoch the one it runs in, -1 before its first
+     * @param epoch the newest one of the cluster that it has followed or skipped, -1 before its first
      * @param settled whether it has executed an entry that a quorum of this epoch has committed
      * @param waiting why it is not ready for a change; empty if it is
      */

@@ -9,6 +9,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.Change;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.GroupEpochs;
 import io.concordat.change.internal.Ready;
 import io.concordat.crypto.Verifier;
 import io.concordat.error.ErrorCode;
@@ -44,7 +45,7 @@ public record ChangeJudge(EpochHistory history, Verifier verifier) {
         if (inForce || (ended != null && next.equals(ended.next()))) {
             return new Verdict(done, null);
         }
-        if (ended != null || next.epoch() != history.epoch() + 1) {
+        if (ended != null || !GroupEpochs.ends(next, history.group(), history.epoch())) {
             long epoch = history.epoch() + (ended == null ? 0 : 1);
             return refused(
                     bundle,
@@ -97,8 +98,12 @@ public record ChangeJudge(EpochHistory history, Verifier verifier) {
         if (adoption.next().group(history.group()).isEmpty()) {
             return "this group was removed, so it has no next epoch";
         }
+        // Other voters would have changed the charter, so this group has those that have decided the change.
         return adoption.certificate()
-                .violation(new GroupContext(history.cluster(), 0, history.epoch()), history.roster(), verifier);
+                .violation(
+                        new GroupContext(history.cluster(), 0, adoption.next().epoch() - 1),
+                        history.roster(),
+                        verifier);
     }
 
     private static Verdict refused(Bundle bundle, ErrorCode code, String why) {

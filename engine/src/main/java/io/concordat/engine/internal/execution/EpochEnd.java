@@ -25,12 +25,13 @@ public record EpochEnd(Configuration next, SortedMap<Integer, Long> ready, Strin
     private static final Bytes KEY = Bytes.wrap(new byte[] {0, 'h'});
 
     boolean ends(GroupContext context) {
-        return next.epoch() == context.epoch() + 1;
+        return next.epoch() > context.epoch();
     }
 
     /** {@code last} is the entry that has ended the epoch of {@code context}. */
     public Handover handover(GroupContext context, LogTail last, long clusterNanos) {
-        return new Handover(context, last.index(), last.hash(), clusterNanos, next.roster(), next.digest(), ready);
+        return new Handover(
+                context, last.index(), last.hash(), clusterNanos, next.roster(), next.digest(), ready, next.epoch());
     }
 
     void write(KeyedState state) {

@@ -6,6 +6,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Change;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.GroupEpochs;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.crypto.Signer;
@@ -45,12 +46,20 @@ final class EpochEnding {
 
     /** Whether this replica waits for a certificate. {@code decided}: the newest history of group 0. */
     boolean underWay(EpochHistory decided) {
-        return exchange.known().epoch() == epoch() && (own != null || decided.epoch() > epoch());
+        Configuration newest = decided.configuration();
+        boolean behind = newest != null && newest.epochOf(replica.context.groupId()) > epoch();
+        return exchange.known().epoch() == epoch() && (own != null || behind);
+    }
+
+    private boolean adopts(EpochHistory decided) {
+        Configuration newest = decided.configuration();
+        int group = replica.context.groupId();
+        return group != 0 && newest != null && GroupEpochs.ends(newest, group, epoch());
     }
 
     /** Whether this replica has yet to submit what group 0 has decided. */
     boolean isToBegin(EpochHistory decided) {
-        return own == null && adoption == null && replica.context.groupId() != 0 && decided.epoch() == epoch() + 1;
+        return own == null && adoption == null && adopts(decided);
     }
 
     /** Sends again what may have been lost. */
@@ -58,7 +67,7 @@ final class EpochEnding {
         signatures.forgive();
         if (own != null) {
             send(own);
-        } else if (replica.context.groupId() != 0 && replica.context.votes() && decided.epoch() == epoch() + 1) {
+        } else if (replica.context.votes() && adopts(decided)) {
             adoption = adoption == null ? adoption(decided) : adoption;
             replica.submit(adoption);
         }

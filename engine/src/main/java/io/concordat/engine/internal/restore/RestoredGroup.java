@@ -64,7 +64,8 @@ public final class RestoredGroup {
                 base.effectiveNanos(),
                 next.roster(),
                 next.digest(),
-                new TreeMap<>());
+                new TreeMap<>(),
+                1);
         SortedMap<Integer, Bytes> signatures = new TreeMap<>();
         voters.signers().forEach((node, signer) -> signatures.put(node, signer.sign(handover.signedBytes())));
         try {

@@ -24,7 +24,8 @@ class HandoverSignaturesTest {
                 1,
                 next.roster(),
                 next.digest(),
-                new TreeMap<>());
+                new TreeMap<>(),
+                1);
     }
 
     private void signs(int node, Handover handover) {

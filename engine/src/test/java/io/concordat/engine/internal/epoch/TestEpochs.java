@@ -66,7 +66,8 @@ public final class TestEpochs {
                 1_000,
                 next.roster(),
                 next.digest(),
-                new TreeMap<>(ready));
+                new TreeMap<>(ready),
+                next.epoch());
         TreeMap<Integer, Bytes> signatures = new TreeMap<>();
         history.roster()
                 .voters()

@@ -85,7 +85,7 @@ class RestoredStateTest {
         append(0, client.open(HOUR), client.commands(1, "before"));
         append(0, change());
         Handover handover =
-                new Handover(origin.context(0), 3, last.hash(), 0, roster, second.digest(), new TreeMap<>());
+                new Handover(origin.context(0), 3, last.hash(), 0, roster, second.digest(), new TreeMap<>(), 1);
         HandoverCertificate certificate =
                 new HandoverCertificate(handover, new TreeMap<>(Map.of(1, signer.sign(handover.signedBytes()))));
         EpochHistory history = origin.extend(new EpochUpdate(List.of(certificate), second), new Ed25519Verifier());

@@ -66,7 +66,8 @@ public final class ReleasedSingleMember {
                 0,
                 next.roster(),
                 next.digest(),
-                new TreeMap<>());
+                new TreeMap<>(),
+                1);
         Ed25519Signer signer =
                 new Ed25519Signer(cluster.key(SingleMemberFile.MEMBER).seed());
         HandoverCertificate certificate = new HandoverCertificate(

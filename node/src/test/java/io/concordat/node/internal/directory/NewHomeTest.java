@@ -104,7 +104,8 @@ class NewHomeTest {
                 0,
                 next.roster(),
                 next.digest(),
-                new TreeMap<>(Map.of(1, 1L)));
+                new TreeMap<>(Map.of(1, 1L)),
+                1);
         Bytes signature = new Ed25519Signer(key.seed()).sign(handover.signedBytes());
         HandoverCertificate certificate = new HandoverCertificate(handover, new TreeMap<>(Map.of(1, signature)));
         return first.history().extend(new EpochUpdate(List.of(certificate), next), new Ed25519Verifier());

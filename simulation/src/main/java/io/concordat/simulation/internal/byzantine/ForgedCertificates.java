@@ -95,7 +95,8 @@ final class ForgedCertificates {
                         handover.clusterNanos(),
                         handover.next(),
                         handover.configuration(),
-                        handover.ready());
+                        handover.ready(),
+                        handover.nextEpoch());
             case OTHER_CONFIGURATION -> configuration = configuration.withClients(List.of());
         }
         List<HandoverCertificate> all = new ArrayList<>(real.certificates());
@@ -117,7 +118,8 @@ final class ForgedCertificates {
     /** The end of an epoch that goes on. This member would be the only one of the next. */
     EpochUpdate invented(GroupContext ended) {
         Configuration next = alone(ended.epoch() + 1);
-        Handover handover = new Handover(ended, 1, Hash.ZERO, 0, next.roster(), next.digest(), new TreeMap<>());
+        Handover handover =
+                new Handover(ended, 1, Hash.ZERO, 0, next.roster(), next.digest(), new TreeMap<>(), ended.epoch() + 1);
         Bytes own = setup.signer().sign(handover.signedBytes());
         TreeMap<Integer, Bytes> signatures = new TreeMap<>(Map.of(setup.self(), own));
         if (random.chance(0.6)) {

@@ -152,7 +152,8 @@ public final class InvalidChanges {
 
     private Bytes adoption(Configuration next, Configuration certified, Map<Integer, Signer> voters, int signers) {
         GroupContext ended = new GroupContext(cluster.context.cluster(), SimulatedWorld.GROUP, next.epoch() - 1);
-        Handover handover = new Handover(ended, 1, Hash.ZERO, 0, next.roster(), certified.digest(), new TreeMap<>());
+        Handover handover = new Handover(
+                ended, 1, Hash.ZERO, 0, next.roster(), certified.digest(), new TreeMap<>(), ended.epoch() + 1);
         TreeMap<Integer, Bytes> signatures = new TreeMap<>();
         voters.entrySet().stream()
                 .limit(signers)

@@ -4,6 +4,7 @@ import io.concordat.batch.LogEntry;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
+import io.concordat.runtime.internal.ResizableCache;
 import java.util.List;
 import java.util.Set;
 
@@ -11,7 +12,7 @@ import java.util.Set;
  * Forwards every method that the engine calls. A decorator that implemented {@link Protocol} directly would silently
  * replace the decorated protocol's behaviour with the interface's defaults.
  */
-public abstract class ForwardingProtocol implements Protocol {
+public abstract class ForwardingProtocol implements Protocol, ResizableCache {
     protected abstract Protocol delegate();
 
     @Override
@@ -127,5 +128,12 @@ public abstract class ForwardingProtocol implements Protocol {
     @Override
     public long proposableTime(long now) {
         return delegate().proposableTime(now);
+    }
+
+    @Override
+    public void resizeCache(int bytes) {
+        if (delegate() instanceof ResizableCache cache) {
+            cache.resizeCache(bytes);
+        }
     }
 }

@@ -115,7 +115,14 @@ class EpochInvariantsTest {
     void aTrueHandoverWithAFalseProofIsFound() {
         Configuration next = FIRST.next();
         Handover handover = new Handover(
-                new GroupContext(CLUSTER, 0, 0), 5, end().hash(), TIME, next.roster(), next.digest(), new TreeMap<>());
+                new GroupContext(CLUSTER, 0, 0),
+                5,
+                end().hash(),
+                TIME,
+                next.roster(),
+                next.digest(),
+                new TreeMap<>(),
+                1);
         Function<Signer, List<HandoverCertificate>> signedBy = key ->
                 List.of(new HandoverCertificate(handover, new TreeMap<>(Map.of(1, key.sign(handover.signedBytes())))));
         CertificateInvariants certificates = new CertificateInvariants(checks, epochs, Signatures.HASHES.verifier());
@@ -143,7 +150,8 @@ class EpochInvariantsTest {
                             TIME,
                             FIRST.roster(),
                             FIRST.next().digest(),
-                            new TreeMap<>()));
+                            new TreeMap<>(),
+                            1));
         }
         broken("one-successor");
     }

@@ -1,0 +1,79 @@
+package io.concordat.change.internal;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.RightsTable.Grant;
+import io.concordat.config.Settings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The keys, rights and settings of one configuration, by the group that they concern. A change compares the charters of
+ * all groups, which would take quadratic time if each of them searched all keys. Immutable.
+ */
+public final class CharterIndex {
+    private final Map<Integer, List<EnrolledClient>> clientsByGroup = new TreeMap<>();
+    private final RightsTable rights;
+    private final Map<String, Long> ownBounds;
+    private final Settings common;
+
+    public CharterIndex(List<EnrolledClient> clients, RightsTable rights, Settings settings) {
+        this.rights = rights;
+        this.ownBounds = GroupLimits.byGroup(settings);
+        this.common = withBounds(settings, "");
+        boolean keepsAll = !provesKeys(settings);
+        for (EnrolledClient client : clients) {
+            List<Grant> grants = rights.byKey().get(client.key());
+            Stream<Integer> groups =
+                    keepsAll || grants == null || grants.stream().anyMatch(grant -> grant.group() == Grant.EVERY_GROUP)
+                            ? Stream.of(Grant.EVERY_GROUP)
+                            : grants.stream().map(Grant::group).distinct();
+            groups.forEach(group -> clientsByGroup
+                    .computeIfAbsent(group, first -> new ArrayList<>())
+                    .add(client));
+        }
+    }
+
+    /** If not, a group serves keys that it does not know, so its charter must name those that it has to refuse. */
+    static boolean provesKeys(Settings agreed) {
+        return agreed.flag("tls", true) || agreed.flag("signatures", true);
+    }
+
+    /** The keys that are not restricted, and those with a right in {@code group}. */
+    public List<EnrolledClient> clients(int group) {
+        return Stream.of(Grant.EVERY_GROUP, group)
+                .flatMap(each -> clientsByGroup.getOrDefault(each, List.of()).stream())
+                .toList();
+    }
+
+    /** Of the {@link #clients}, without what they may do in other groups. */
+    public RightsTable rights(int group) {
+        TreeMap<Bytes, List<Grant>> own = new TreeMap<>();
+        for (EnrolledClient client : clients(group)) {
+            List<Grant> grants = rights.byKey().get(client.key());
+            if (grants != null) {
+                own.put(
+                        client.key(),
+                        grants.stream()
+                                .filter(grant -> grant.group() == group || grant.group() == Grant.EVERY_GROUP)
+                                .toList());
+            }
+        }
+        return new RightsTable(own);
+    }
+
+    /** Without the bounds of other groups. */
+    public Settings settings(String group) {
+        Long own = ownBounds.get(group);
+        return own == null ? common : withBounds(common, group + "=" + own);
+    }
+
+    private static Settings withBounds(Settings settings, String bounds) {
+        TreeMap<String, String> values = new TreeMap<>(settings.values());
+        values.put(GroupLimits.BY_GROUP, bounds);
+        return new Settings(values);
+    }
+}

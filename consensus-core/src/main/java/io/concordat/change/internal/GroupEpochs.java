@@ -1,0 +1,80 @@
+package io.concordat.change.internal;
+
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/**
+ * A configuration's list of the epochs in which its groups run. Most groups need no entry: they have last handed over
+ * together, or never since their creation.
+ *
+ * @param writtenFor the epoch of the configuration. An administrator of release 0.5 carries the list into later ones,
+ *     where it counts for nothing, so that every group hands over
+ * @param oldest the epoch of each group without an entry, unless the group began later
+ * @param entries by the number of the group
+ */
+public record GroupEpochs(long writtenFor, long oldest, SortedMap<Integer, Long> entries) {
+    public static final GroupEpochs NONE = new GroupEpochs(0, 0, new TreeMap<>());
+
+    /** The first engine revision with charters, and with this list. */
+    public static final int REVISION = 6;
+
+    public GroupEpochs {
+        entries = Collections.unmodifiableSortedMap(new TreeMap<>(entries));
+    }
+
+    /** The canonical list for the groups other than group 0; {@link #NONE} if all run in {@code epoch}. */
+    public static GroupEpochs of(long epoch, List<GroupDefinition> groups, ToLongFunction<GroupDefinition> epochOf) {
+        SortedMap<Integer, Long> entries = new TreeMap<>();
+        groups.forEach(group -> entries.put(group.id(), epochOf.applyAsLong(group)));
+        long oldest = entries.values().stream().reduce(epoch, Math::min);
+        groups.forEach(group -> entries.remove(group.id(), Math.max(oldest, group.since())));
+        return oldest == epoch ? NONE : new GroupEpochs(epoch, oldest, entries);
+    }
+
+    /** The epoch of {@code group} in the configuration of {@code epoch}. */
+    public long epochOf(GroupDefinition group, long epoch) {
+        boolean current = epoch > 0 && writtenFor == epoch;
+        return current && group.id() != 0 ? entries.getOrDefault(group.id(), Math.max(oldest, group.since())) : epoch;
+    }
+
+    /** Whether {@code group} must hand over to {@code next}, or begins with it. */
+    public static boolean concerns(Configuration next, int group) {
+        return next.epochOf(group) == next.epoch();
+    }
+
+    /**
+     * Whether {@code next} can end the {@code epoch} of {@code group}. It cannot overtake an earlier change of that
+     * group: a quorum has signed READY for {@code next} only after the group had followed all earlier ones.
+     */
+    public static boolean ends(Configuration next, int group, long epoch) {
+        boolean maySkip = group != 0 && epoch > 0 && next.revision() >= REVISION;
+        return maySkip ? next.epoch() > epoch && concerns(next, group) : next.epoch() == epoch + 1;
+    }
+
+    /** Text for {@link ConfigurationEntries}, such as {@code 17,3,5=9,8=17}. */
+    String encode() {
+        return writtenFor + "," + oldest
+                + entries.entrySet().stream()
+                        .map(each -> "," + each.getKey() + "=" + each.getValue())
+                        .collect(Collectors.joining());
+    }
+
+    /** Throws {@link IllegalArgumentException} if {@code text} is malformed. */
+    static GroupEpochs decode(String text) {
+        String[] numbers = text.split("[,=]", -1);
+        if (numbers.length % 2 != 0) {
+            throw new IllegalArgumentException("the epochs of the groups are incomplete");
+        }
+        SortedMap<Integer, Long> entries = new TreeMap<>();
+        for (int i = 2; i < numbers.length; i += 2) {
+            entries.put(Integer.valueOf(numbers[i]), Long.valueOf(numbers[i + 1]));
+        }
+        return new GroupEpochs(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]), entries);
+    }
+}
