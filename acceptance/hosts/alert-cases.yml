@@ -148,6 +148,17 @@ tests:
         exp_alerts:
           - exp_labels: {job: concordat, node: "1", severity: warning}
             exp_annotations: {summary: "One in 100 synced writes of node 1 takes more than 250 ms."}
+  # A state grows by a hundredth of its limit each minute.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_state_used_ratio{job="concordat",node="1",group="ledger"}', values: 0.7+0.01x20}
+    alert_rule_test:
+      - {alertname: ConcordatStateNearlyFull, eval_time: 9m}
+      - alertname: ConcordatStateNearlyFull
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {job: concordat, group: ledger, severity: warning}
+            exp_annotations: {summary: "Group ledger is near a limit of its state. Run concordat status, which names the limit."}
   # One write is slow, and a later one hangs.
   - interval: 1m
     input_series:

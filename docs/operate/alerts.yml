@@ -114,6 +114,13 @@ groups:
         annotations:
           summary: "At this rate, node {{ or $labels.exported_node $labels.node }} reaches disk.reserve within four hours."
 
+      - alert: ConcordatStateNearlyFull
+        expr: max by (job, group) (concordat_state_used_ratio) >= 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} is near a limit of its state. Run concordat status, which names the limit."
+
       - alert: ConcordatSlowDisk
         expr: histogram_quantile(0.99, rate(concordat_sync_duration_seconds_bucket[5m])) > 0.25
         for: 10m

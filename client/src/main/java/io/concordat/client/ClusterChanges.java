@@ -6,13 +6,13 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Release;
+import io.concordat.change.internal.RoomSearch;
 import io.concordat.change.internal.Succession;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
@@ -393,7 +393,8 @@ public final class ClusterChanges {
     /**
      * Adds a group that mounts {@code services}. Without services, it runs the state machine that the nodes' program
      * has registered under {@code name}. If the heap of the nodes has no room for one more state, the groups divide
-     * the room that they have: {@code limits.state-bytes} is lowered in the same change.
+     * the room that they have: {@code limits.state-bytes} is lowered in the same change. Beyond eight groups it is
+     * halved, if their states allow that, so that the next additions need not lower it.
      */
     public CompletableFuture<Configuration> addGroup(String name, List<String> services, Duration timeout) {
         return adding((next, survey) -> GroupEdits.added(next, name, services, new CommonVersions(survey)), timeout);
@@ -429,21 +430,28 @@ public final class ClusterChanges {
         return change(GroupEdits.removal(List.copyOf(names)), timeout);
     }
 
-    /** Only the nodes know their heaps, so the present limits are tried first. */
     private CompletableFuture<Configuration> adding(
             BiFunction<Configuration, Survey, Configuration> add, Duration timeout) {
+        return adding(add, new RoomSearch(), timeout);
+    }
+
+    private CompletableFuture<Configuration> adding(
+            BiFunction<Configuration, Survey, Configuration> add, RoomSearch room, Duration timeout) {
         long deadline = context.deadline(timeout);
-        CompletableFuture<Configuration> asItIs = change(add, timeout);
-        return Futures.cancelling(asItIs, asItIs.exceptionallyCompose(failure -> {
-            if (!(Futures.cause(failure) instanceof ClientException refused
-                    && refused.code() == ErrorCode.USAGE
-                    && RequestFailures.reason(refused).contains("jvm.heap"))) {
+        CompletableFuture<Configuration> attempt = change(
+                (next, survey) ->
+                        room.limited(add.apply(next, survey), next.groups().size()),
+                timeout);
+        return Futures.cancelling(attempt, attempt.exceptionallyCompose(failure -> {
+            if (!(Futures.cause(failure) instanceof ClientException refused && refused.code() == ErrorCode.USAGE)) {
                 return CompletableFuture.failedFuture(failure);
             }
-            return change(
-                    (next, survey) -> GroupLimits.dividedAmong(
-                            add.apply(next, survey), next.groups().size()),
-                    Duration.ofNanos(deadline - context.now()));
+            String reason = RequestFailures.reason(refused);
+            if (room.continuesAfter(reason)) {
+                return adding(add, room, Duration.ofNanos(deadline - context.now()));
+            }
+            return CompletableFuture.failedFuture(
+                    reason.equals(room.obstacle()) ? failure : new ClientException(ErrorCode.USAGE, room.obstacle()));
         }));
     }
 

@@ -74,8 +74,7 @@ public record ClusterInit(
                 .toList();
         byte[] id = new byte[16];
         random.nextBytes(id);
-        InitialSettings initial = InitialSettings.of(
-                settingsOf(ConfigKey.Scope.CLUSTER), Settings.of(settingsOf(ConfigKey.Scope.NODE)), nodes);
+        InitialSettings initial = InitialSettings.of(settingsOf(ConfigKey.Scope.CLUSTER), ofNodes(), nodes);
         ClusterFile cluster = new ClusterFile(
                         Bytes.wrap(id),
                         protocol,
@@ -92,6 +91,14 @@ public record ClusterInit(
             writeAll(cluster, keys, programs, client, admin);
             return cluster;
         });
+    }
+
+    private Settings ofNodes() {
+        TreeMap<String, String> own = settingsOf(ConfigKey.Scope.NODE);
+        TreeMap<String, String> chosen = settingsOf(ConfigKey.Scope.CLUSTER);
+        chosen.putAll(own);
+        own.putAll(InitialLimits.heapFor(chosen));
+        return Settings.of(own);
     }
 
     List<HostAddress> addresses() {
@@ -123,7 +130,7 @@ public record ClusterInit(
             throws IOException {
         // Another command may have filled it since the check.
         requireNew(directory);
-        Settings own = Settings.of(settingsOf(ConfigKey.Scope.NODE));
+        Settings own = ofNodes();
         List<NewHome> homes = new ArrayList<>();
         for (int node = 1; node <= nodes; node++) {
             NewMember member = new NewMember(node, keys.get(node - 1), programs.get(node - 1), own);

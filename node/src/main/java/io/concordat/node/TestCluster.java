@@ -10,6 +10,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.TypedGroup;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.MachineOfType;
 import io.concordat.change.internal.MachineVersions;
 import io.concordat.change.internal.RemovedGroup;
@@ -203,7 +204,9 @@ public final class TestCluster implements AutoCloseable {
             types.forEach((type, versions) -> program.merge(type, member -> versions, (group, same) -> {
                 throw new IllegalStateException("'" + type + "' is hosted as a group and as a type");
             }));
-            TestCluster started = new TestCluster(LocalSetup.of(cluster, protocol, Settings.of(settings)), program);
+            TestCluster started = new TestCluster(
+                    LocalSetup.of(cluster, protocol, Settings.of(GroupLimits.expanded(settings, Settings.NONE))),
+                    program);
             started.types.addAll(types.keySet());
             try {
                 cluster.members().forEach(member -> started.startNew(member, cluster.key(member)));
@@ -535,7 +538,8 @@ public final class TestCluster implements AutoCloseable {
                 change(next -> {
                     TreeMap<String, String> values =
                             new TreeMap<>(next.settings().values());
-                    values.putAll(ConfigKeys.expanded(Map.of(key, value), next.settings()));
+                    values.putAll(ConfigKeys.expanded(
+                            GroupLimits.expanded(Map.of(key, value), next.settings()), next.settings()));
                     return next.withSettings(ConfigKeys.explicit(Settings.of(values)));
                 });
         };

@@ -1,5 +1,6 @@
 package io.concordat.node;
 
+import static io.concordat.node.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +13,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.node.internal.member.HostedNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -131,17 +133,79 @@ class ManyGroupsTest {
     }
 
     @Test
+    void aNinthGroupHalvesTheLimitOnlyAsFarAsTheStatesAllow() throws Exception {
+        Map<String, String> settings = Map.of(
+                "groups",
+                "a,b,c,d,e,f,g",
+                "jvm.heap",
+                "304MiB",
+                "changes.kept-bytes",
+                "1MiB",
+                "limits.state-bytes",
+                "7MiB");
+        try (PortCluster cluster = new PortCluster(directory, "raft", 1, settings)) {
+            List<String> names = List.of("a", "b", "c", "d", "e", "f", "g", "h", "i", "j");
+            cluster.program = node -> {
+                names.forEach(name -> node.host(name, Values::new));
+                return node;
+            };
+            cluster.startAll();
+            for (int key = 0; key < 3; key++) {
+                put(cluster.running.get(1).group("a"), key, 1_500_000).orThrow();
+            }
+            for (String name : List.of("h", "i", "j")) {
+                assertThat(cluster.admin.addGroup(name, List.of()).settings().values())
+                        .containsEntry("limits.state-bytes", "5MiB");
+            }
+        }
+    }
+
+    @Test
+    void aStateWarnsBeforeItIsFullAndOneSettingGivesItRoom() throws Exception {
+        Map<String, String> settings = Map.of(
+                "groups",
+                "g",
+                "jvm.heap",
+                "64GiB",
+                "limits.state-bytes",
+                "2MiB",
+                "limits.state-bytes-per-client",
+                "1MiB");
+        try (PortCluster cluster = new PortCluster(directory, "raft", 1, settings)) {
+            cluster.program = node -> node.host("g", Values::new);
+            cluster.startAll();
+            HostedNode node = (HostedNode) cluster.running.get(1);
+            put(node.group("g"), 1, 900_000).orThrow();
+            put(node.group("g"), 2, 900_000).orThrow();
+            eventually(
+                    "the status warns",
+                    () -> node.host.metrics(1).getStateWarning().contains("group g uses 85%"));
+            assertThat(put(node.group("g"), 3, 900_000)).asString().contains("STATE_FULL");
+
+            assertThatThrownBy(() -> cluster.admin.set("limits.state-bytes", "28GiB"))
+                    .hasMessageContaining("-Xmx");
+            assertThat(cluster.admin
+                            .set("limits.state-bytes", "8MiB")
+                            .settings()
+                            .values())
+                    .containsEntry("limits.state-bytes-per-client", "4MiB");
+            put(node.group("g"), 3, 900_000).orThrow();
+            assertThat(node.host.metrics(1).getStateWarning()).isEmpty();
+        }
+    }
+
+    @Test
     void aGroupHasItsOwnLimitAlsoAfterARestartAndAChange() throws Exception {
         Map<String, String> settings = Map.of("groups", "small,large", "limits.state-by-group", "small=2MiB");
         try (PortCluster cluster = new PortCluster(directory, "raft", 1, settings)) {
             cluster.program = node -> node.host("small", Values::new).host("large", Values::new);
             cluster.startAll();
             for (String group : List.of("small", "large")) {
-                put(cluster.running.get(1).group(group), 1, 700_000).orThrow();
+                put(cluster.running.get(1).group(group), 1, 1_500_000).orThrow();
             }
             assertThat(put(cluster.running.get(1).group("small"), 2, 700_000))
                     .asString()
-                    .contains("STATE_FULL");
+                    .contains("STATE_FULL", "group small", "2MiB (limits.state-by-group)");
             put(cluster.running.get(1).group("large"), 2, 700_000).orThrow();
             assertThat(length(cluster.restart(1).group("small"), 2)).isEqualTo("0");
 

@@ -22,9 +22,11 @@ import io.concordat.config.Settings;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.HeapBudget;
+import io.concordat.files.NodeFile;
 import io.concordat.node.internal.directory.InitialLimits;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.member.NodeHeap;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -125,6 +128,25 @@ class NodeLimitsTest {
     }
 
     @Test
+    void theHeapAndTheShareOfANewClusterFollowItsState(@TempDir Path directory) throws Exception {
+        Map<String, String> chosen = Map.of("groups", "ledger", GroupLimits.STATE, "1GiB");
+        Settings agreed = new ClusterInit(directory, "raft", 1, List.of("127.0.0.1"), 7400, chosen, false)
+                .write()
+                .settings();
+
+        assertThat(GroupLimits.usual(agreed)).isEqualTo(new GroupLimits(1_024 * MIB, 512 * MIB));
+        assertThat(ConfigKeys.limits(agreed).pendingBytes()).isEqualTo(Limits.DEFAULTS.pendingBytes());
+        assertThat(HeapBudget.spare(
+                        agreed, 2, NodeFile.read(directory.resolve("node-1")).heapBytes()))
+                .isBetween(16 * MIB, 32 * MIB);
+        assertThat(InitialLimits.heapFor(Map.of(GroupLimits.STATE, "1GiB", "jvm.heap", "1GiB")))
+                .isEmpty();
+        assertThat(InitialLimits.heapFor(Map.of(GroupLimits.STATE, "300MiB")))
+                .as("it fits beside smaller queues")
+                .isEmpty();
+    }
+
+    @Test
     void membersInOneProcessFollowTheLargestCommand() {
         try (TestCluster cluster = TestCluster.raft(2)
                 .host("g", Values::new)
@@ -149,7 +171,8 @@ class NodeLimitsTest {
         Configuration now = Configuration.first(
                 new Roster("raft", List.of(member)), List.of(), List.of(group(0)), Settings.NONE, 4);
         for (int groups = 1; groups < 16; groups++) {
-            now = GroupLimits.dividedAmong(now.withGroup(group(groups)), groups);
+            now = now.withGroup(group(groups));
+            now = GroupLimits.loweredTo(now, GroupLimits.dividedMebibytes(now, groups));
             GroupLimits limits = GroupLimits.usual(now.settings());
             assertThat(limits.perClient()).isEqualTo(limits.state() / 2);
         }

@@ -132,10 +132,13 @@ public final class ConfigKeys {
                     .means("The largest command. Setting it adjusts limits.bundle-bytes and the frames and queues that"
                             + " a command passes through. Only those limits are written to cluster.toml."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes", "256MiB", "1MiB to 64GiB")
-                    .means("The memory that the state of one group may use. Each entry is estimated as its"
-                            + " content plus 160 bytes."),
+                    .means("The memory that the state of one group may use. An entry counts with its key"
+                            + " and value, plus 65 bytes, or 160 if those exceed 254 bytes. Set it alone for more"
+                            + " room: the share of a key follows, and in a new cluster also jvm.heap."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes-per-client", "128MiB", "1MiB to 64GiB")
-                    .means("The part of a group's state that the commands of one client key may fill."),
+                    .means("The part of a group's state that the commands of one client key may fill. While it"
+                            + " is the default or half of limits.state-bytes, it follows that limit, and under Raft"
+                            + " members' programs may exceed it in their groups."),
             ConfigKey.of(CLUSTER, TEXT, GroupLimits.BY_GROUP, "")
                     .means("State limits for single groups, which replace limits.state-bytes, as in"
                             + " main=64MiB,ledger=1GiB. One client key may fill the same fraction of such a group as"
@@ -454,7 +457,7 @@ public final class ConfigKeys {
     /** The {@link #explicit} settings after {@code chosen} is set, with the limits that follow from it. */
     public static Settings changed(Settings present, Map<String, String> chosen) {
         TreeMap<String, String> values = new TreeMap<>(present.values());
-        values.putAll(expanded(chosen, present));
+        values.putAll(expanded(GroupLimits.expanded(chosen, present), present));
         Settings next = explicit(Settings.of(values));
         checkNewLimits(present, next);
         return next;

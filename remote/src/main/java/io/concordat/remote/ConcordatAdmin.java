@@ -10,6 +10,7 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.Right;
 import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.client.Administration;
@@ -419,7 +420,7 @@ public final class ConcordatAdmin implements AutoCloseable {
         if (key.equals(CommandLimits.KEY)) {
             return set(key, CommandLimits.largestCommand(Settings.NONE) + "B");
         }
-        if (ConfigKeys.OUTSIDE_SETTINGS.contains(key)) {
+        if (ConfigKeys.OUTSIDE_SETTINGS.contains(key) || key.equals(GroupLimits.STATE)) {
             return set(key, known.otherwise());
         }
         return changeSettings(present -> {

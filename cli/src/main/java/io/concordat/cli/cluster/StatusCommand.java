@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -52,6 +54,7 @@ public final class StatusCommand extends ClientCommand {
             List<String> differing = new ArrayList<>();
             groups.forEach((group, report) -> {
                 report.redundancy().warning(group).ifPresent(Output::say);
+                report.warningOfRoom().ifPresent(Output::say);
                 String divergence = report.status().divergence();
                 if (divergence != null) {
                     differing.add("group " + group + ": " + divergence);
@@ -74,6 +77,14 @@ public final class StatusCommand extends ClientCommand {
     }
 
     private record Report(ClusterStatus status, Map<Integer, Integer> evidence, EpochHistory history) {
+        Optional<String> warningOfRoom() {
+            return status.answers().values().stream()
+                    .flatMap(answer -> Stream.ofNullable(answer.status()))
+                    .map(StatusReply::getStateWarning)
+                    .filter(warning -> !warning.isEmpty())
+                    .findFirst();
+        }
+
         Redundancy redundancy() {
             return new Redundancy(history.roster(), status.conditions());
         }
@@ -169,6 +180,11 @@ public final class StatusCommand extends ClientCommand {
         row.put("busy", status.getBusy());
         row.put("expired", status.getExpired());
         row.put("pendingBytes", status.getPendingBytes());
+        if (status.getStateLimitBytes() > 0) {
+            row.put("stateBytes", status.getStateBytes());
+            row.put("stateLimitBytes", status.getStateLimitBytes());
+            row.put("stateUsedPercent", status.getStateUsedPercent());
+        }
         row.putAll(status.getWireMap());
         if (!status.getRecovery().isEmpty()) {
             row.put("recovery", status.getRecovery());

@@ -4,6 +4,7 @@ import io.concordat.config.Settings;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
 import io.concordat.node.NodeProcesses.NodeMemory;
+import io.concordat.node.internal.directory.InitialLimits;
 import io.concordat.remote.internal.forming.FormSettings;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -49,6 +50,10 @@ public final class NodeOptions {
 
     private static List<String> of(Path home, SortedMap<String, String> settings) {
         boolean forms = FormSettings.forms(settings) && Files.notExists(home.resolve(NodeFile.NAME));
+        if (forms) {
+
+            settings.putAll(InitialLimits.heapFor(settings));
+        }
         settings.keySet().retainAll(List.of("jvm.heap"));
         NodeFile own = forms ? new NodeFile(0, Settings.NONE) : NodeFile.read(home);
         return NodeMemory.options(own.with(settings).heapBytes());

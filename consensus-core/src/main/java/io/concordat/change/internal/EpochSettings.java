@@ -18,6 +18,7 @@ public final class EpochSettings {
     private static final String FIRST_LEADER = "epoch.first-leader";
     private static final String RIGHTS = "epoch.rights";
     private static final String PRIORITIES = "epoch.priorities";
+    private static final String OWNERS = "epoch.owners";
 
     private EpochSettings() {}
 
@@ -37,6 +38,7 @@ public final class EpochSettings {
         values.put(FIRST_LEADER, Integer.toString(start.firstLeader()));
         values.put(RIGHTS, start.rights().encode());
         values.put(PRIORITIES, start.priorities().encode());
+        values.put(OWNERS, start.owners().encode());
         // The floor is also an agreed setting, which only a restored cluster has.
         if (start.restoreFloor() > 0) {
             values.put(RestoreFloor.KEY, Long.toString(start.restoreFloor()));
@@ -62,6 +64,7 @@ public final class EpochSettings {
                 settings.number(FIRST_INDEX, 1, 1, Long.MAX_VALUE),
                 (int) settings.number(FIRST_LEADER, 0, 0, Integer.MAX_VALUE),
                 RightsTable.decode(settings.text(RIGHTS, "")),
-                LeaderPriorities.decode(settings.text(PRIORITIES, "")));
+                LeaderPriorities.decode(settings.text(PRIORITIES, "")),
+                StateOwners.decode(settings.text(OWNERS, "")));
     }
 }

@@ -1,5 +1,6 @@
 package io.concordat.change.internal;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.config.Settings;
@@ -30,11 +31,12 @@ public record EpochStart(
         long firstIndex,
         int firstLeader,
         RightsTable rights,
-        LeaderPriorities priorities) {
+        LeaderPriorities priorities,
+        StateOwners owners) {
 
     /** Of a group that is hosted without a {@link Configuration}. */
-    public static final EpochStart PLAIN =
-            new EpochStart(Revisions.OLDEST, 0, new TreeMap<>(), 0, 1, 0, RightsTable.NONE, LeaderPriorities.NONE);
+    public static final EpochStart PLAIN = new EpochStart(
+            Revisions.OLDEST, 0, new TreeMap<>(), 0, 1, 0, RightsTable.NONE, LeaderPriorities.NONE, StateOwners.NONE);
 
     public EpochStart {
         stateBytes = Collections.unmodifiableSortedMap(new TreeMap<>(stateBytes));
@@ -58,20 +60,28 @@ public record EpochStart(
                 1,
                 0,
                 ClientRights.table(configuration),
-                LeaderPriorities.of(configuration.settings(), configuration.roster()));
+                LeaderPriorities.of(configuration.settings(), configuration.roster()),
+                StateOwners.of(configuration));
     }
 
     public EpochStart withRevision(int other) {
         return new EpochStart(
-                other, restoreFloor, stateBytes, pendingOfNode, firstIndex, firstLeader, rights, priorities);
+                other, restoreFloor, stateBytes, pendingOfNode, firstIndex, firstLeader, rights, priorities, owners);
     }
 
     public EpochStart withPendingOfNode(long bytes) {
-        return new EpochStart(revision, restoreFloor, stateBytes, bytes, firstIndex, firstLeader, rights, priorities);
+        return new EpochStart(
+                revision, restoreFloor, stateBytes, bytes, firstIndex, firstLeader, rights, priorities, owners);
     }
 
     public EpochStart beginningAt(long index, int leader) {
-        return new EpochStart(revision, restoreFloor, stateBytes, pendingOfNode, index, leader, rights, priorities);
+        return new EpochStart(
+                revision, restoreFloor, stateBytes, pendingOfNode, index, leader, rights, priorities, owners);
+    }
+
+    /** Whether {@code client} may fill all of {@code group}, and not only the share of one key. */
+    public boolean mayFill(int group, Bytes client) {
+        return !rights.byKey().containsKey(client) && owners.include(group, client);
     }
 
     /** The bounds of the state of {@code group}. */

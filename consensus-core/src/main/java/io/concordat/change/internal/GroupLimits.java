@@ -7,6 +7,7 @@ import io.concordat.config.internal.ByteSizes;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -22,6 +23,9 @@ public record GroupLimits(long state, long perClient) {
     /** The heap that a further group takes beside its state. */
     public static final long OF_AN_EMPTY_GROUP = 128 << 10;
 
+    /** The first engine revision with {@link StateOwners}, and in which a creation can leave other groups alone. */
+    public static final int REVISION = 6;
+
     private static final long LEAST = 1L << 20;
     private static final long MOST = 64L << 30;
 
@@ -36,12 +40,55 @@ public record GroupLimits(long state, long perClient) {
         return own == null ? usual(agreed) : usual(agreed).scaledTo(own);
     }
 
+    /**
+     * Whether {@link #perClient} is its default, or half of the state. A configuration does not record which values
+     * were chosen, so any other value counts as chosen.
+     */
+    boolean hasUsualShare() {
+        return isHalved() || hasDefaultShare();
+    }
+
+    private boolean hasDefaultShare() {
+        return perClient == usual(Settings.NONE).perClient;
+    }
+
+    /** {@code init} rounds down to whole MiB. */
+    private boolean isHalved() {
+        return perClient == state / 2 || perClient == Math.max(1, state / 2 / LEAST) * LEAST;
+    }
+
+    /**
+     * What to store so that {@code chosen} takes effect in {@code present}: a usual share of a key follows {@link
+     * #STATE}. The default share is only ever raised, because earlier releases let a key fill a small state with it.
+     */
+    public static SortedMap<String, String> expanded(Map<String, String> chosen, Settings present) {
+        SortedMap<String, String> all = new TreeMap<>(chosen);
+        GroupLimits before = usual(present);
+        if (all.containsKey(STATE) && before.hasUsualShare()) {
+            long state = usual(Settings.of(all)).state;
+            long half = Math.max(LEAST, state / 2);
+            if (state != before.state && (half > before.perClient || !before.hasDefaultShare())) {
+                all.putIfAbsent(PER_CLIENT, ByteSizes.exact(half));
+            }
+        }
+        return all;
+    }
+
     /** One client key keeps its part of the state. */
     public GroupLimits scaledTo(long otherState) {
         BigInteger share = BigInteger.valueOf(Math.min(perClient, state))
                 .multiply(BigInteger.valueOf(otherState))
                 .divide(BigInteger.valueOf(state));
         return new GroupLimits(otherState, Math.max(LEAST, share.longValueExact()));
+    }
+
+    /** Whether a group of both configurations may hold more in {@code next}. */
+    public static boolean raisesAny(Configuration present, Configuration next) {
+        return !present.settings().equals(next.settings())
+                && present.groups().stream()
+                        .filter(group -> !next.hasRemoved(group.id()))
+                        .anyMatch(group ->
+                                of(next.settings(), group.name()).state > of(present.settings(), group.name()).state);
     }
 
     /** The value of {@link #BY_GROUP}. Throws {@link IllegalArgumentException} if it is malformed. */
@@ -84,20 +131,25 @@ public record GroupLimits(long state, long perClient) {
     }
 
     /**
-     * {@code next} with a lower usual bound, so that its groups need no more heap than {@code groupsBefore} did. Groups
-     * with a bound of their own keep it.
+     * The usual bound, in whole MiB, with which the groups of {@code next} need no more heap than {@code groupsBefore}
+     * did. Groups with a bound of their own keep it.
      */
-    public static Configuration dividedAmong(Configuration next, int groupsBefore) {
+    public static long dividedMebibytes(Configuration next, int groupsBefore) {
         int own = byGroup(next.settings()).size();
         int added = next.groups().size() - groupsBefore;
+        long room = usual(next.settings()).state * (groupsBefore - own) - added * OF_AN_EMPTY_GROUP;
+        return Math.max(1, room / Math.max(1, next.groups().size() - own) / LEAST);
+    }
+
+    /** {@code next} with a usual bound of at most so many MiB. One client key keeps its part of the state. */
+    public static Configuration loweredTo(Configuration next, long mebibytes) {
         GroupLimits before = usual(next.settings());
-        long room = before.state * (groupsBefore - own) - added * OF_AN_EMPTY_GROUP;
-        GroupLimits divided =
-                before.scaledTo(Math.max(1, room / Math.max(1, next.groups().size() - own) / LEAST) * LEAST);
-        TreeMap<String, String> values = new TreeMap<>(next.settings().values());
-        values.put(STATE, divided.state / LEAST + "MiB");
+        long state = Math.min(before.state, mebibytes * LEAST);
         // The next division starts from this value, so any rounding would add up.
-        values.put(PER_CLIENT, ByteSizes.exact(divided.perClient));
+        long share = before.isHalved() ? Math.max(LEAST, state / 2) : before.scaledTo(state).perClient;
+        TreeMap<String, String> values = new TreeMap<>(next.settings().values());
+        values.put(STATE, ByteSizes.exact(state));
+        values.put(PER_CLIENT, ByteSizes.exact(share));
         return next.withSettings(Settings.of(values));
     }
 }

@@ -2,8 +2,10 @@ package io.concordat.change.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.config.Settings;
 import io.concordat.protocol.ProtocolStart;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -18,7 +20,8 @@ class EpochSettingsTest {
             10,
             2,
             RightsTable.NONE,
-            new LeaderPriorities(new TreeMap<>(Map.of(1, -5, 3, 10))));
+            new LeaderPriorities(new TreeMap<>(Map.of(1, -5, 3, 10))),
+            new StateOwners(true, List.of(0, 4), List.of(Bytes.wrap(new byte[32]))));
 
     @Test
     void aStartTravelsWithTheAgreedSettingsAndReplacesTheOneBefore() {

@@ -71,6 +71,7 @@ public final class Applier {
     public final StateHasher hasher;
     public final BlockedCallWatch blocking;
     public final DivergenceWatch divergence;
+    public final RoomWatch room;
     private final StateStanding standing;
     private final MachineCalls calls;
     private final StateSamples samples;
@@ -158,6 +159,7 @@ public final class Applier {
                 clock, hasher, divergence.hashes, this::freeze, frozen -> Fingerprint.valueOf(frozen.root()));
         this.clusterNanos = first.effectiveNanos();
         this.metrics = first.metrics();
+        this.room = new RoomWatch(name, first);
         this.applied = first.appliedIndex();
         StaleAnswers answers = new StaleAnswers(context, divergence, calls, () -> stopped ? null : machine);
         context.parts().localReads.attach(answers, applied, context.limits());
@@ -220,6 +222,7 @@ public final class Applier {
     private void refresh() {
         SortedMap<String, Long> before = metrics;
         metrics = machine().metrics();
+        room.refresh(machine());
         boolean idle = samples.tick(applied)
                 && metrics.equals(before)
                 && context.parts().sleeps();

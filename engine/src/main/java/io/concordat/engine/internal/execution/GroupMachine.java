@@ -68,6 +68,7 @@ public final class GroupMachine {
     private final boolean changedByOpen;
     private @Nullable ChangeJudge judge;
     private @Nullable EpochEnd end;
+    private StateQuota quota;
     private Sessions sessions;
     private BundleExecution bundles;
     private GroupFacts facts;
@@ -98,7 +99,7 @@ public final class GroupMachine {
         state.follow(rules.fingerprints());
         this.restoreFloor = epoch.restoreFloor();
         this.bounds = StateQuota.Bounds.of(settings, context.group());
-        StateQuota quota = new StateQuota(state, bounds);
+        this.quota = new StateQuota(state, bounds);
         this.sessions = new Sessions(state, limits, quota);
         this.facts = GroupFacts.read(state);
         Bytes configuration = state.get(GroupFacts.CONFIGURATION_KEY);
@@ -246,6 +247,7 @@ public final class GroupMachine {
         broken = true;
         state.writable(true);
         rules.prepare(state);
+        quota.prepare();
         long now = Math.max(facts.effectiveNanos(), batch.proposedNanos());
         execution.batch(batch.index(), now);
         user.followSkippedTime();
@@ -365,7 +367,7 @@ public final class GroupMachine {
         state.revertTo(before);
         changes.clear();
         try {
-            StateQuota quota = new StateQuota(state, bounds);
+            quota = new StateQuota(state, bounds);
             sessions = new Sessions(state, sessions.limits(), quota);
             facts = GroupFacts.read(state);
             execution.reverted(sessions);
@@ -584,9 +586,18 @@ public final class GroupMachine {
         return facts.index();
     }
 
-    /** Memory that the keyed state is estimated to take. */
+    /** The size of the keyed state, as the limits count it. */
     public long stateBytes() {
-        return state.bytes();
+        return quota.size();
+    }
+
+    public StateUse useOfGroup() {
+        return quota.ofGroup();
+    }
+
+    /** Takes a pass over the client keys. */
+    public StateUse useOfFullestClient() {
+        return quota.ofFullestClient();
     }
 
     /** The keyed state as it is now, in O(1). */

@@ -214,6 +214,10 @@ public final class MachineCalls {
         }
     }
 
+    String group() {
+        return group;
+    }
+
     private long count(String place) {
         boolean room = failures.size() < MAX_PLACES || failures.containsKey(place);
         return failures.merge(room ? place : "", 1L, Long::sum);

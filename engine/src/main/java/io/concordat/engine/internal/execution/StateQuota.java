@@ -5,11 +5,17 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.legacy.FlatQuota;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.error.ErrorCode;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the size of a group's state, in total and per client key. The use is stored in the state itself, so that all
@@ -17,43 +23,109 @@ import java.util.TreeMap;
  * client that uses the most: the sum stays the size of the user's state.
  */
 final class StateQuota {
-    private static final Bytes USED = Bytes.wrap(new byte[] {0, 'u'});
 
     /** Commands that only add are refused this close to a bound: running them first costs more. */
     private static final long MARGIN = 8 << 10;
 
-    /** The agreed bounds, in bytes of memory that entries are estimated to take. */
-    record Bounds(long total, long perClient) {
+    /**
+     * The agreed bounds, in bytes of memory that entries are estimated to take.
+     *
+     * @param mayFill the client keys that only the limit {@code ofGroup} binds
+     */
+    record Bounds(StateLimit ofGroup, StateLimit ofClient, Predicate<Bytes> mayFill, QuotaRules rules) {
         static Bounds of(Settings settings, int group) {
-            GroupLimits limits = EpochSettings.decode(settings).limitsOf(group, settings);
-            return new Bounds(limits.state(), limits.perClient());
+            EpochStart epoch = EpochSettings.decode(settings);
+            GroupLimits limits = epoch.limitsOf(group, settings);
+            String setting = epoch.stateBytes().containsKey(group) ? GroupLimits.BY_GROUP : GroupLimits.STATE;
+            return new Bounds(
+                    new StateLimit(setting, limits.state()),
+                    new StateLimit(GroupLimits.PER_CLIENT, limits.perClient()),
+                    client -> epoch.mayFill(group, client),
+                    FlatQuota.orPresent(epoch.revision()));
+        }
+
+        long total() {
+            return ofGroup.bytes();
         }
     }
 
     private final MerkleState state;
     private final Bounds bounds;
-    private final TreeMap<Bytes, Long> used = new TreeMap<>();
+    private final Bytes prefix;
+    private final SortedMap<Bytes, Long> used;
+    private final SortedMap<Bytes, Long> unconverted;
     private boolean suspended;
 
     StateQuota(MerkleState state, Bounds bounds) throws MalformedException {
         this.state = state;
         this.bounds = bounds;
-        Session.StateKeys.each(state, USED, (client, value) -> {
+        this.prefix = bounds.rules().usePrefix();
+        this.used = stored(state, prefix);
+        Bytes flat = FlatQuota.RULES.usePrefix();
+        this.unconverted = prefix.equals(flat) ? new TreeMap<>() : stored(state, flat);
+    }
+
+    private static SortedMap<Bytes, Long> stored(MerkleState state, Bytes prefix) throws MalformedException {
+        SortedMap<Bytes, Long> uses = new TreeMap<>();
+        Session.StateKeys.each(state, prefix, (client, value) -> {
             ByteReader in = new ByteReader(value);
-            used.put(client.raw(client.remaining()), in.u64());
+            uses.put(client.raw(client.remaining()), in.u64());
             in.end();
         });
+        return uses;
     }
 
-    /** Whether {@code client} may add {@code growth} bytes, which the state holds already. */
-    boolean admits(Bytes client, long growth) {
-        return suspended
-                || growth <= 0
-                || (state.bytes() <= bounds.total() && used(client) + growth <= bounds.perClient());
+    /** Before each batch, as {@link EpochRules#prepare}: converts the use that an earlier revision has stored. */
+    void prepare() {
+        if (!unconverted.isEmpty()) {
+            FlatQuota.converted(unconverted, state, MachineOpener.SCOPE).forEach(this::add);
+            unconverted.keySet().forEach(client -> state.remove(Bytes.concat(FlatQuota.RULES.usePrefix(), client)));
+            unconverted.clear();
+        }
     }
 
-    boolean nearlyFull(Bytes client) {
-        return !suspended && (state.bytes() + MARGIN > bounds.total() || used(client) + MARGIN > bounds.perClient());
+    /** The size of the state, as the limits count it. */
+    long size() {
+        return bounds.rules().size(state);
+    }
+
+    /** The limit that forbids {@code client} to add {@code growth} bytes, which the state holds already; or null. */
+    @Nullable
+    StateLimit exceeded(Bytes client, long growth) {
+        return growth <= 0 ? null : limitBelow(size(), client, used(client) + growth);
+    }
+
+    @Nullable
+    StateLimit nearlyReached(Bytes client) {
+        return limitBelow(size() + MARGIN, client, used(client) + MARGIN);
+    }
+
+    private @Nullable StateLimit limitBelow(long total, Bytes client, long ofClient) {
+        if (suspended) {
+            return null;
+        }
+        if (total > bounds.total()) {
+            return bounds.ofGroup();
+        }
+        return ofClient > bounds.ofClient().bytes() && !bounds.mayFill().test(client) ? bounds.ofClient() : null;
+    }
+
+    CommandRefused refusal(String group, StateLimit reached) {
+        return new CommandRefused(ErrorCode.STATE_FULL, bounds.rules().refusal(group, reached));
+    }
+
+    StateUse ofGroup() {
+        return new StateUse(size(), bounds.ofGroup());
+    }
+
+    /** Among the keys that have a limit of their own. */
+    StateUse ofFullestClient() {
+        long most = used.entrySet().stream()
+                .filter(use -> !use.getKey().isEmpty() && !bounds.mayFill().test(use.getKey()))
+                .mapToLong(Map.Entry::getValue)
+                .max()
+                .orElse(0);
+        return new StateUse(most, bounds.ofClient());
     }
 
     /**
@@ -71,7 +143,7 @@ final class StateQuota {
     long unacknowledgedPerKey() {
         return suspended
                 ? Long.MAX_VALUE
-                : Math.max(bounds.total() / 64, Math.min(bounds.total() / 8, bounds.total() - state.bytes()));
+                : Math.max(bounds.total() / 64, Math.min(bounds.total() / 8, bounds.total() - size()));
     }
 
     /** While suspended, nothing is counted or refused; see {@link SessionRules#hasQuota}. */
@@ -102,11 +174,11 @@ final class StateQuota {
         long next = used(client) + growth;
         if (next > 0) {
             used.put(client, next);
-            state.put(Bytes.concat(USED, client), new ByteWriter(8).u64(next).toBytes());
+            state.put(Bytes.concat(prefix, client), new ByteWriter(8).u64(next).toBytes());
             return 0;
         }
         used.remove(client);
-        state.remove(Bytes.concat(USED, client));
+        state.remove(Bytes.concat(prefix, client));
         return next;
     }
 }

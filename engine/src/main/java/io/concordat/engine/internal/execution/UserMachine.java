@@ -264,19 +264,21 @@ public final class UserMachine {
         if (forbidden != null) {
             throw new CommandRefused(ErrorCode.WRONG_IDENTITY, forbidden);
         }
-        if (quota.nearlyFull(client) && onlyAdds(command)) {
-            throw full();
+        StateLimit near = quota.nearlyReached(client);
+        if (near != null && onlyAdds(command)) {
+            throw quota.refusal(calls.group(), near);
         }
         boolean checksDeadline = checkingDeadlines && nextDeadline(false).isPresent();
         moment.command(session.id(), number, command);
         state.mark();
-        long before = state.bytes();
+        long before = quota.size();
         try {
             Bytes reply = calls.writing("apply", () -> machine.apply(moment));
-            long growth = state.bytes() - before;
-            if (!quota.admits(client, growth) && !moment.hasWaivedLimits() && !hasOwnStructure()) {
+            long growth = quota.size() - before;
+            StateLimit exceeded = quota.exceeded(client, growth);
+            if (exceeded != null && !moment.hasWaivedLimits() && !hasOwnStructure()) {
                 undo(!calls.writing("keyedOnly", () -> machine.keyedOnly(command)));
-                throw full();
+                throw quota.refusal(calls.group(), exceeded);
             }
             if (checksDeadline) {
                 tryDeadline();
@@ -325,11 +327,6 @@ public final class UserMachine {
         });
     }
 
-    private static CommandRefused full() {
-        return new CommandRefused(
-                ErrorCode.STATE_FULL, "the state has reached limits.state-bytes or limits.state-bytes-per-client");
-    }
-
     /** Returns false when the machine has thrown an exception. */
     boolean expire() {
         return withoutCommand("expire", () -> "the timer", () -> machine.expire(moment));
@@ -369,7 +366,7 @@ public final class UserMachine {
 
     /** A failure stops the replica: without this call, values that must never repeat would. */
     private void giveFloor(String method, Runnable call) {
-        long before = state.bytes();
+        long before = quota.size();
         try {
             calls.writing(method, () -> {
                 call.run();
@@ -379,13 +376,13 @@ public final class UserMachine {
             throw new ApplyFailedException("the restore", moment.index(), e);
         }
         changes.addUnlisted();
-        quota.charge(Bytes.EMPTY, state.bytes() - before);
+        quota.charge(Bytes.EMPTY, quota.size() - before);
     }
 
     /** The group's own calls may always add to the state. Returns false when the call has failed and was undone. */
     private boolean withoutCommand(String method, Supplier<String> what, Runnable call) {
         state.mark();
-        long before = state.bytes();
+        long before = quota.size();
         try {
             calls.writing(method, () -> {
                 call.run();
@@ -398,7 +395,7 @@ public final class UserMachine {
         if (changes.asksForUnlisted() && !moment.hasPublished() && mayHaveChanged()) {
             changes.addUnlisted();
         }
-        quota.charge(Bytes.EMPTY, state.bytes() - before);
+        quota.charge(Bytes.EMPTY, quota.size() - before);
         deliver();
         return true;
     }

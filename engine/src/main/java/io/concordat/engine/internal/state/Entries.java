@@ -68,6 +68,15 @@ final class Entries {
                 : (long) ((Apart) entry).key.length + ((Apart) entry).value.length;
     }
 
+    /** As {@link FrozenState#heapBytes}; 0 for no entry. */
+    static long heapBytes(@Nullable Object entry) {
+        if (entry == null) {
+            return 0;
+        }
+        long length = length(entry);
+        return length + (length <= SMALL ? FrozenState.SMALL_ENTRY_OVERHEAD : FrozenState.ENTRY_OVERHEAD);
+    }
+
     /** Orders the key of {@code entry} against {@code key}. */
     static int compare(Object entry, Bytes key) {
         if (entry instanceof byte[] packed) {

@@ -10,10 +10,24 @@ import io.concordat.engine.internal.legacy.BucketState;
  * makes a new one that shares all else. Immutable; thread-safe.
  */
 public abstract class FrozenState implements View {
-    /** What an entry is charged beside key and value. It decides which commands are refused, so it must not change. */
+    /**
+     * What a large entry is charged beside key and value, and before engine revision 6 any entry. The charges decide
+     * which commands are refused, so they change only with the revision.
+     */
     public static final int ENTRY_OVERHEAD = 160;
 
+    /**
+     * The most that a small entry of a tree takes beside key and value: 24 bytes in its array, and 41 for its part of
+     * the narrowest nodes and their hashes, without compressed pointers.
+     */
+    public static final int SMALL_ENTRY_OVERHEAD = 65;
+
     protected FrozenState() {}
+
+    /** What {@link #heapBytes} of a tree counts for an entry beside key and value. */
+    public static int overheadOf(Bytes key, Bytes value) {
+        return Entries.isSmall(key.length(), value.length()) ? SMALL_ENTRY_OVERHEAD : ENTRY_OVERHEAD;
+    }
 
     /** Hashes what no earlier root has hashed; may take long after many changes, so not for an event loop. */
     public abstract Hash root();
@@ -23,6 +37,11 @@ public abstract class FrozenState implements View {
 
     /** Memory that all entries are estimated to take: a function of the content. */
     public abstract long heapBytes();
+
+    /** All keys and values, and {@link #ENTRY_OVERHEAD} for each entry, whatever its size. */
+    public long flatBytes() {
+        return heapBytes();
+    }
 
     /** See {@link FingerprintRule#ofEntry}. It does not cover the shape of a tree. */
     public abstract int fingerprint();

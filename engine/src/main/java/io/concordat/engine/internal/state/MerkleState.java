@@ -35,6 +35,7 @@ public final class MerkleState implements KeyedState {
     private FingerprintRule rule = FingerprintRule.PRESENT;
     private boolean writable = true;
     private long bytes;
+    private long flatBytes;
     private long overwritten;
 
     /** Empty, in the form that every log begins with. */
@@ -47,7 +48,7 @@ public final class MerkleState implements KeyedState {
         current = view;
         marked = view;
         settled = view;
-        bytes = view.heapBytes();
+        measure();
     }
 
     /** Changes to the form of engine revision 3, unless it has that. Takes a pass over all entries. */
@@ -69,6 +70,7 @@ public final class MerkleState implements KeyedState {
         current = tree.following(rule);
         marked = current;
         settled = current;
+        measure();
     }
 
     @Override
@@ -90,7 +92,7 @@ public final class MerkleState implements KeyedState {
         if (!writable) {
             throw new IllegalStateException("state was written outside a command: a query must not change it");
         }
-        long before = bytes;
+        long before = flatBytes;
         boolean changed;
         if (current instanceof TreeState tree) {
             buffer = buffer == null ? new WriteBuffer(tree) : buffer;
@@ -102,7 +104,8 @@ public final class MerkleState implements KeyedState {
         }
         measure();
         changedSinceMark |= changed;
-        overwritten += changed ? added - (bytes - before) : 0;
+        // Even a new key leaves something to the frozen views: the leaf that was copied for it.
+        overwritten += changed ? Math.max(FrozenState.ENTRY_OVERHEAD, added - (flatBytes - before)) : 0;
         return changed;
     }
 
@@ -148,7 +151,13 @@ public final class MerkleState implements KeyedState {
         return bytes;
     }
 
+    /** See {@link FrozenState#flatBytes}. */
+    public long flatBytes() {
+        return flatBytes;
+    }
+
     private void measure() {
+        flatBytes = buffer == null ? current.flatBytes() : buffer.flatBytes();
         bytes = buffer == null ? current.heapBytes() : buffer.heapBytes();
     }
 
@@ -157,7 +166,7 @@ public final class MerkleState implements KeyedState {
         return freeze().fingerprint();
     }
 
-    /** Memory of the entries that were replaced or removed since the last call. Frozen views may still hold them. */
+    /** Memory of the entries and leaves that writes have replaced since the last call. Frozen views may hold them. */
     public synchronized long takeOverwrittenBytes() {
         long taken = overwritten;
         overwritten = 0;

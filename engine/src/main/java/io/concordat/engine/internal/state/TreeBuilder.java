@@ -20,6 +20,7 @@ final class TreeBuilder {
 
     private long count;
     private long payload;
+    private long heapBytes;
     private int fingerprint;
 
     /** @param keeps false to keep only the hashes of finished nodes: then only the root of the result has a meaning */
@@ -59,6 +60,7 @@ final class TreeBuilder {
             Bytes key = Entries.key(entry);
             Bytes value = Entries.value(entry);
             payload += (long) key.length() + value.length();
+            heapBytes += Entries.heapBytes(entry);
             fingerprint += FingerprintRule.PRESENT.ofEntry(key, value);
         }
     }
@@ -88,6 +90,6 @@ final class TreeBuilder {
         for (int level = 0; level < top; level++) {
             end(level);
         }
-        return new TreeState(take(top), payload, FingerprintRule.PRESENT, fingerprint);
+        return new TreeState(take(top), payload, heapBytes, FingerprintRule.PRESENT, fingerprint);
     }
 }

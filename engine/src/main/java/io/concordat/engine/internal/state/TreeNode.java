@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A node of a copy-on-write B+tree. Its depth is bounded whatever keys clients choose. The state hash covers the shape,
  * so the widths and the way of splitting and joining are part of the format. Immutable but for the cached hash.
  */
-@SuppressWarnings("ReferenceEquality") // a node that is returned as it was says that nothing has changed
+@SuppressWarnings("ReferenceEquality") // a branch shares its first entries with the leaves
 final class TreeNode {
     static final int MAX_WIDTH = 16;
 
@@ -157,40 +157,53 @@ final class TreeNode {
         return below;
     }
 
-    /** For the top of a tree: the tree with {@code entry} under {@code key}, or without the key for null. */
-    TreeNode set(Bytes key, @Nullable Object entry) {
-        TreeNode top = changed(key, entry);
-        if (top.entries.length > MAX_WIDTH) {
-            return branch(top.fitted());
-        }
-        while (top.children != null && top.children.length == 1) {
-            top = top.children[0];
+    /** For the top of a tree: the tree that the edits give, one after the other. */
+    TreeNode edited(TreeEdits edits) {
+        TreeNode top = this;
+        while (!edits.isOver()) {
+            top = top.changed(edits, null);
+            if (top.entries.length > MAX_WIDTH) {
+                top = branch(top.fitted());
+            }
+            while (top.children != null && top.children.length == 1) {
+                top = top.children[0];
+            }
         }
         return top;
     }
 
-    /** The result may be too wide or too narrow; its parent mends that. */
-    private TreeNode changed(Bytes key, @Nullable Object entry) {
-        int position = floor(key);
+    /**
+     * Takes the next edit, and further ones as long as the nodes above would only pass them down. So neighbouring keys
+     * share the search and the copies of their path. The result may be too wide or too narrow; its parent mends that.
+     *
+     * @param end the first entry to the right of this node, if there is one
+     */
+    private TreeNode changed(TreeEdits edits, @Nullable Object end) {
+        TreeNode now = this;
+        do {
+            now = now.changedOnce(edits, end);
+        } while (now.entries.length <= MAX_WIDTH && edits.keepsAddingBefore(end));
+        return now;
+    }
+
+    private TreeNode changedOnce(TreeEdits edits, @Nullable Object end) {
+        int position = floor(edits.key());
         if (children == null) {
-            if (entry == null) {
-                return holds(position, key) ? leaf(splice(entries, position, 1)) : this;
-            }
-            return leaf(
-                    holds(position, key)
-                            ? splice(entries, position, 1, entry)
-                            : splice(entries, position + 1, 0, entry));
+            Object entry = edits.take();
+            return leaf(entry == null ? splice(entries, position, 1) : splice(entries, position + 1, 0, entry));
         }
         position = Math.max(0, position);
         TreeNode old = children[position];
-        TreeNode now = old.changed(key, entry);
+        TreeNode now = old.changed(edits, position + 1 < entries.length ? entries[position + 1] : end);
         int width = now.entries.length;
-        if (now == old) {
-            return this;
-        } else if (width == 0) {
+        if (width == 0) {
             return children.length == 1 ? EMPTY : branch(splice(children, position, 1));
         } else if (width > MAX_WIDTH) {
-            return branch(splice(children, position, 1, now.fitted()));
+            TreeNode[] halves = now.fitted();
+            return new TreeNode(
+                    splice(entries, position, 1, halves[0].entries[0], halves[1].entries[0]),
+                    splice(children, position, 1, halves),
+                    count - old.count + now.count);
         } else if (width < MIN_WIDTH && width < old.entries.length && children.length > 1) {
             TreeNode joined = position == 0 ? now.join(children[1]) : children[position - 1].join(now);
             return branch(splice(children, Math.max(0, position - 1), 2, joined.fitted()));

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state as one ordered tree with a hash in each node. Its root depends on the content and on the shape. */
 public final class TreeState extends FrozenState {
-    public static final TreeState EMPTY = new TreeState(TreeNode.EMPTY, 0, FingerprintRule.PRESENT, 0);
+    public static final TreeState EMPTY = new TreeState(TreeNode.EMPTY, 0, 0, FingerprintRule.PRESENT, 0);
 
     final TreeNode top;
     final FingerprintRule rule;
@@ -15,12 +15,14 @@ public final class TreeState extends FrozenState {
     /** Of all keys and values. */
     private final long payload;
 
+    private final long heapBytes;
     private final int fingerprint;
 
-    TreeState(TreeNode top, long payload, FingerprintRule rule, int fingerprint) {
+    TreeState(TreeNode top, long payload, long heapBytes, FingerprintRule rule, int fingerprint) {
         this.rule = rule;
         this.top = top;
         this.payload = payload;
+        this.heapBytes = heapBytes;
         this.fingerprint = fingerprint;
     }
 
@@ -44,7 +46,7 @@ public final class TreeState extends FrozenState {
             sum[0] += next.ofEntry(key, value);
             return true;
         });
-        return new TreeState(top, payload, next, sum[0]);
+        return new TreeState(top, payload, heapBytes, next, sum[0]);
     }
 
     @Override
@@ -90,6 +92,11 @@ public final class TreeState extends FrozenState {
 
     @Override
     public long heapBytes() {
+        return heapBytes;
+    }
+
+    @Override
+    public long flatBytes() {
         return payload + top.count * ENTRY_OVERHEAD;
     }
 

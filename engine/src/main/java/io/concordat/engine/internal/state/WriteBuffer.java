@@ -4,7 +4,6 @@ import io.concordat.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,14 +23,17 @@ final class WriteBuffer {
     private final TreeMap<Bytes, Write> absent = new TreeMap<>();
     private final List<Write> sinceMark = new ArrayList<>();
     /** By the hash of their keys. A write follows a read of its key, and a batch often has a key several times. */
-    private final @Nullable Write[] recentlyStored = new Write[RECENT];
+    private final @Nullable Write[] recent = new Write[RECENT];
 
     private boolean changedBeforeMark;
     private long heapBytes;
     private long heapBytesAtMark;
+    private long flatBytes;
+    private long flatBytesAtMark;
 
     /** One key. Entries are null while it is absent. */
     private static final class Write {
+        final Bytes key;
         final long path;
         final @Nullable Object original;
 
@@ -41,11 +43,11 @@ final class WriteBuffer {
         @Nullable
         Object atMark;
 
-        Bytes key = Bytes.EMPTY;
         boolean listed;
         boolean changedSinceMark;
 
-        Write(long path, @Nullable Object original) {
+        Write(Bytes key, long path, @Nullable Object original) {
+            this.key = key;
             this.path = path;
             this.original = original;
             this.entry = original;
@@ -56,6 +58,8 @@ final class WriteBuffer {
         this.base = base;
         this.heapBytes = base.heapBytes();
         this.heapBytesAtMark = heapBytes;
+        this.flatBytes = base.flatBytes();
+        this.flatBytesAtMark = flatBytes;
     }
 
     @Nullable
@@ -66,17 +70,17 @@ final class WriteBuffer {
 
     private Write find(Bytes key) {
         int slot = key.hashCode() & (RECENT - 1);
-        Write last = recentlyStored[slot];
-        if (last != null && last.original != null && Entries.compare(last.original, key) == 0) {
+        Write last = recent[slot];
+        if (last != null && last.key.equals(key)) {
             return last;
         }
         long path = base.top.pathTo(key);
-        Write known = path == TreeNode.NO_PATH ? absent.get(key) : stored.get(path);
-        if (path == TreeNode.NO_PATH) {
-            return known == null ? new Write(path, null) : known;
+        Write found = path == TreeNode.NO_PATH ? absent.get(key) : stored.get(path);
+        if (found == null) {
+            Object original = path == TreeNode.NO_PATH ? null : base.top.at(path);
+            found = new Write(original == null ? Bytes.wrap(key.toArray()) : Entries.key(original), path, original);
         }
-        Write found = known == null ? new Write(path, base.top.at(path)) : known;
-        recentlyStored[slot] = found;
+        recent[slot] = found;
         return found;
     }
 
@@ -88,10 +92,11 @@ final class WriteBuffer {
             return false;
         }
         Object entry = value == null ? null : Entries.of(key, value);
-        long growth = heapBytes(entry) - heapBytes(old);
+        long growth = Entries.heapBytes(entry) - Entries.heapBytes(old);
+        long flatGrowth = flatBytes(entry) - flatBytes(old);
         // Each flag is set after its step, which may end with an Error.
         if (!write.listed) {
-            write.key = Entries.key(Objects.requireNonNull(entry == null ? old : entry));
+
             if (write.original == null) {
                 absent.put(write.key, write);
             } else {
@@ -106,16 +111,22 @@ final class WriteBuffer {
         }
         write.entry = entry;
         heapBytes += growth;
+        flatBytes += flatGrowth;
         return true;
     }
 
-    private static long heapBytes(@Nullable Object entry) {
+    private static long flatBytes(@Nullable Object entry) {
         return entry == null ? 0 : FrozenState.ENTRY_OVERHEAD + Entries.length(entry);
     }
 
     /** As {@link FrozenState#heapBytes}, with the writes. */
     long heapBytes() {
         return heapBytes;
+    }
+
+    /** As {@link FrozenState#flatBytes}, with the writes. */
+    long flatBytes() {
+        return flatBytes;
     }
 
     /** Whether there is a write that was not undone. */
@@ -126,6 +137,7 @@ final class WriteBuffer {
     void mark() {
         changedBeforeMark = changed();
         heapBytesAtMark = heapBytes;
+        flatBytesAtMark = flatBytes;
         for (Write write : sinceMark) {
             write.changedSinceMark = false;
             write.atMark = null;
@@ -138,6 +150,7 @@ final class WriteBuffer {
         boolean changed = changedBeforeMark;
         sinceMark.forEach(write -> write.entry = write.atMark);
         heapBytes = heapBytesAtMark;
+        flatBytes = flatBytesAtMark;
         mark();
         changedBeforeMark = changed;
     }
@@ -190,10 +203,11 @@ final class WriteBuffer {
         }
         reshaping.sort(Comparator.comparing(write -> write.key));
         TreeNode top = replaced == 0 ? base.top : base.top.replaced(paths, entries, 0, replaced, 0);
-        for (Write write : reshaping) {
-            top = top.set(write.key, write.entry);
-        }
-        return new TreeState(top, heapBytes - top.count * FrozenState.ENTRY_OVERHEAD, base.rule, fingerprint);
+        TreeEdits edits = new TreeEdits(reshaping.size());
+        reshaping.forEach(write -> edits.append(write.key, write.entry));
+        top = top.edited(edits);
+        return new TreeState(
+                top, flatBytes - top.count * FrozenState.ENTRY_OVERHEAD, heapBytes, base.rule, fingerprint);
     }
 
     private int checksum(@Nullable Object entry) {

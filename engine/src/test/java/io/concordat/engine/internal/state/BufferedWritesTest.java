@@ -69,11 +69,12 @@ class BufferedWritesTest {
                     expected = before;
                     assertThat(state.changedSinceMark()).isFalse();
                 }
-                assertThat(state.bytes()).isEqualTo(expected.heapBytes());
+                assertThat(state.flatBytes()).isEqualTo(expected.flatBytes());
             }
             state.writable(false);
             assertThat(content(state.freeze())).isEqualTo(content(expected));
             assertThat(state.fingerprint()).isEqualTo(expected.fingerprint());
+            assertThat(state.bytes()).isEqualTo(TreeState.of(expected).heapBytes());
             roots = Hash.of(roots.bytes(), state.root().bytes());
         }
         return roots.toHex();

@@ -104,7 +104,9 @@ class TreeStateTest {
                                     .fingerprint())
                             .isEqualTo(buckets.fingerprint());
                     assertThat(List.of(steady.heapBytes(), restored.heapBytes()))
-                            .containsOnly(buckets.heapBytes());
+                            .containsOnly(TreeState.of(buckets).heapBytes());
+                    assertThat(List.of(steady.flatBytes(), restored.flatBytes()))
+                            .containsOnly(buckets.flatBytes());
                 }
             }
             assertThat(steady.root()).isEqualTo(TreeState.EMPTY.root());

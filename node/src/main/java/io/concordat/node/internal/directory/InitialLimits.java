@@ -9,6 +9,7 @@ import io.concordat.config.internal.ByteSizes;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.HeapBudget;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
  * clients of different versions must read the same values from one file.
  */
 public final class InitialLimits {
+    private static final String HEAP = "jvm.heap";
     private static final String CHANGES = "changes.kept-bytes";
     private static final Map<String, String> LARGE_COMMANDS =
             CommandLimits.expanded(Map.of(CommandLimits.KEY, "1536KiB"), Settings.NONE);
@@ -29,10 +31,40 @@ public final class InitialLimits {
 
     /** A small heap keeps fewer changes for listeners. */
     public static void addToNode(SortedMap<String, String> own) {
-        long fitting = ConfigKeys.bytes(Settings.of(own), "jvm.heap") / 32;
+        long fitting = ConfigKeys.bytes(Settings.of(own), HEAP) / 32;
         if (fitting < ConfigKeys.bytes(Settings.NONE, CHANGES)) {
             own.putIfAbsent(CHANGES, (fitting >> 20) + "MiB");
         }
+    }
+
+    /**
+     * The {@code jvm.heap} that follows from a chosen size of the state. Empty if the heap was chosen too, or if the
+     * default has room. Throws {@link ConfigRefused}.
+     *
+     * @param chosen keys of the cluster and of the node
+     */
+    public static Map<String, String> heapFor(Map<String, String> chosen) {
+        if (chosen.containsKey(HEAP)
+                || !(chosen.containsKey(GroupLimits.STATE) || chosen.containsKey(GroupLimits.BY_GROUP))) {
+            return Map.of();
+        }
+        chosen.forEach((key, value) -> ConfigKeys.named(key).check(value));
+        Settings whole = Settings.of(ConfigKeys.expanded(chosen, Settings.NONE));
+        ConfigKeys.limits(whole);
+        int groups = InitialGroups.of(List.of(), whole.text("groups", "")).size();
+        long usual = ConfigKeys.bytes(Settings.NONE, HEAP);
+        SortedMap<String, String> lowered = new TreeMap<>(chosen);
+        fit(lowered, groups, usual - keptChanges(whole, groups));
+        if (HeapBudget.spare(Settings.of(lowered), groups, usual) >= 0) {
+            return Map.of();
+        }
+        long needed = HeapBudget.needed(whole, groups) + 2 * ConfigKeys.bytes(whole, CHANGES);
+        return Map.of(HEAP, (Math.min(needed, ConfigKeys.named(HEAP).most()) >> 20) + "MiB");
+    }
+
+    /** Only the groups beside main keep changes. */
+    private static long keptChanges(Settings own, int groups) {
+        return groups > 1 ? Math.min(ConfigKeys.bytes(own, CHANGES), ConfigKeys.bytes(own, HEAP) / 2) : 0;
     }
 
     /** Throws {@link io.concordat.files.ConfigRefused} if the chosen limits do not fit the heap. */
@@ -43,11 +75,11 @@ public final class InitialLimits {
         agreed.putIfAbsent("limits.connections-per-client", Long.toString(shared));
         // They all connect at once after a change of leader, and must not evict each other while they wait.
         agreed.putIfAbsent("limits.half-open-connections", "768");
-        long heap = ConfigKeys.bytes(own, "jvm.heap");
-        // Only the groups beside main keep changes.
-        long changes = groups > 1 ? Math.min(ConfigKeys.bytes(own, CHANGES), heap / 2) : 0;
+        long heap = ConfigKeys.bytes(own, HEAP);
+
         Set<String> chosen = Set.copyOf(agreed.keySet());
-        fit(agreed, groups, heap - changes);
+        agreed.putAll(GroupLimits.expanded(agreed, Settings.NONE));
+        fit(agreed, groups, heap - keptChanges(own, groups));
         if (chosen.contains(CommandLimits.KEY)) {
             requireRoomForCommand(agreed, chosen, groups, heap);
         }

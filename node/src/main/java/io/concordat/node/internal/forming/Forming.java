@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -73,13 +74,15 @@ public final class Forming implements AutoCloseable {
     }
 
     /** Checks the plan, locks the directory and opens the port. Throws {@link ConfigRefused}. */
-    static Forming open(Path home, FormingPlan plan, SortedMap<String, Supplier<StateMachine>> hosted)
+    static Forming open(Path home, FormingPlan given, SortedMap<String, Supplier<StateMachine>> hosted)
             throws IOException, StartRefused {
+        Set<String> groups = new TreeSet<>(MachineOfType.groupsAmong(hosted));
+        FormingPlan plan = given.withHeap(groups);
         Stream.of(FormSettings.PEERS, FormSettings.SELF)
                 .map(key -> plan.own().getOrDefault(key, ""))
                 .filter(list -> list.contains("="))
                 .forEach(Peer::requireMeant);
-        ClusterFile draft = plan.draft(new TreeSet<>(MachineOfType.groupsAmong(hosted)));
+        ClusterFile draft = plan.draft(groups);
         MachineCatalog machines = new MachineCatalog(hosted, true);
         draft.groups()
                 .forEach(group ->

@@ -20,6 +20,7 @@ import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.directory.InitialGroups;
 import io.concordat.node.internal.directory.InitialLimits;
 import io.concordat.node.internal.directory.NodeDirectory;
+import io.concordat.node.internal.member.NodeHeap;
 import io.concordat.remote.Protocols;
 import io.concordat.remote.internal.forming.FormSettings;
 import io.concordat.remote.internal.forming.FormingAnswer;
@@ -118,6 +119,23 @@ public record FormingPlan(
             founders.forEach(self::requireApartFrom);
         }
         return self;
+    }
+
+    /** With the {@code jvm.heap} that a chosen size of the state needs. This JVM must have that much. */
+    FormingPlan withHeap(Set<String> hosted) {
+        SortedMap<String, String> chosen = new TreeMap<>(agreed);
+        chosen.putAll(own);
+        chosen.putIfAbsent("groups", String.join(",", hosted));
+        SortedMap<String, String> sized = new TreeMap<>(InitialLimits.heapFor(chosen));
+        if (sized.isEmpty()) {
+            return this;
+        }
+        sized.putAll(own);
+        FormingPlan plan = new FormingPlan(founders, self, secret, cluster, sized, agreed);
+        ClusterFile draft = plan.draft(hosted);
+        int groups = draft.groups().size();
+        NodeHeap.of(draft.settings(), groups, Settings.of(own), groups > 1).require();
+        return plan;
     }
 
     boolean staysLearner() {

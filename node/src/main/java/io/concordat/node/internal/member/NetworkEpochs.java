@@ -6,6 +6,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.Succession;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.StartRefused;
@@ -155,6 +156,10 @@ public final class NetworkEpochs extends NodeEpochs {
         if (next.roster().member(parts.self()).isPresent()) {
             HeapBudget.check(
                     next.settings(), next.groups().size(), directory.own().heapBytes());
+            if (GroupLimits.raisesAny(newest(), next)) {
+                NodeHeap.of(next, parts.own(), next.groups().stream().anyMatch(this::keepsChanges))
+                        .require();
+            }
             fronts.check(next);
             tryAddress(next.roster().member(parts.self()).orElseThrow());
         }

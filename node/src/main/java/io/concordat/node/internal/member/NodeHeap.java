@@ -3,6 +3,7 @@ package io.concordat.node.internal.member;
 import io.concordat.change.Configuration;
 import io.concordat.config.Settings;
 import io.concordat.files.ConfigKeys;
+import io.concordat.files.ConfigRefused;
 import io.concordat.files.HeapBudget;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,9 +21,13 @@ public record NodeHeap(Settings agreed, int groups, long changes, long real) {
     private static final long MIB = 1 << 20;
 
     static NodeHeap of(Configuration configuration, Settings own, boolean keepsChanges) {
+        return of(configuration.settings(), configuration.groups().size(), own, keepsChanges);
+    }
+
+    public static NodeHeap of(Settings agreed, int groups, Settings own, boolean keepsChanges) {
         return new NodeHeap(
-                configuration.settings(),
-                configuration.groups().size(),
+                agreed,
+                groups,
                 keepsChanges ? ConfigKeys.bytes(own, "changes.kept-bytes") : 0,
                 Runtime.getRuntime().maxMemory());
     }
@@ -54,6 +59,16 @@ public record NodeHeap(Settings agreed, int groups, long changes, long real) {
 
     private long free(long allowed) {
         return Math.max(0, spare(Math.min(allowed, real)));
+    }
+
+    /** For a user who asks for more room: throws {@link ConfigRefused} where a start would only warn. */
+    public void require() {
+        if (warning() != null) {
+            long needed = (HeapBudget.needed(agreed, groups) + 2 * changes) / MIB;
+            throw ConfigRefused.usage(
+                    "the limits need " + needed + "MiB of heap, and this JVM has " + real / MIB + "MiB",
+                    "-Xmx" + needed + "m plus what the program itself needs, or a lower limit of the state");
+        }
     }
 
     public @Nullable String warning() {

@@ -44,6 +44,12 @@ final class NodeMeters {
                     "where the state last differed from that of a quorum; 0 for never",
                     StatusReply::getDifferedAt),
             gauge("snapshot.index", "newest snapshot", StatusReply::getSnapshotIndex),
+            gauge("state.bytes", "size of the keyed state, as its limit counts it", StatusReply::getStateBytes),
+            gauge("state.limit.bytes", "limit of the keyed state", StatusReply::getStateLimitBytes),
+            gauge(
+                    "state.used.ratio",
+                    "use of the nearest limit, of the state or of a client key",
+                    s -> s.getStateUsedPercent() / 100.0),
             gauge("pending.bytes", "requests of clients from arrival to answer", StatusReply::getPendingBytes),
             gauge("sync.seconds", "median of the last 1,000 synced writes", s -> s.getSyncMicrosP50() / 1e6),
             gauge("pause.seconds", "longest pause within a minute", s -> s.getLongestPauseMillis() / 1e3),

@@ -101,6 +101,11 @@ class FormingTest {
     }
 
     @Test
+    void aJvmThatIsTooSmallForTheChosenStateIsRefusedWithTheHeapThatItNeeds() throws Exception {
+        refused(member("a").set("limits.state-bytes", "28GiB"), "-Xmx61439m");
+    }
+
+    @Test
     void aNodeThatHasItsClusterNoLongerSaysThatItHasNone() throws Exception {
         FormingPlan plan = FormingPlan.of(
                 Map.of("form.peers", peer("a"), "form.self", "a", "form.secret-file", secret.toString()));

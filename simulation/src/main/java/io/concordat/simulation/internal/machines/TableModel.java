@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableModel implements Workload.Model {
     /** The engine counts at least so much for an entry, beside its value. */
-    private static final int ENTRY_BYTES = 160;
+    private static final int ENTRY_BYTES = 65;
 
     private final Table table;
     private final Workload.Model other;

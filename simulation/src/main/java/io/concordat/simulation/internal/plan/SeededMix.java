@@ -111,6 +111,10 @@ public final class SeededMix {
         settings.put(
                 total ? GroupLimits.STATE : GroupLimits.PER_CLIENT,
                 (total ? SMALL_STATE_BYTES : SMALL_STATE_BYTES / 4) + "B");
+        if (total) {
+            // The usual share, which binds only under PBFT and in groups with services.
+            settings.put(GroupLimits.PER_CLIENT, SMALL_STATE_BYTES / 2 + "B");
+        }
     }
 
     /**

@@ -1,0 +1,78 @@
+package io.concordat.change.internal;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.change.GroupDefinition;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Which client keys may fill a whole group, beyond {@link GroupLimits#PER_CLIENT}. Raft trusts its members, so a
+ * program may fill the groups that it hosts. Under PBFT, one faulty member could take the room of all others.
+ *
+ * <p>The keys that {@code init} writes for programs have no names, and the files of epoch 0 may list different ones at
+ * each node. So this record lists the exceptions.
+ *
+ * @param exist false if the limit binds every key in every group
+ * @param sharedGroups those with services, which belong to no program
+ * @param guests the keys that an administrator has enrolled by name, other than the restricted ones
+ */
+public record StateOwners(boolean exist, List<Integer> sharedGroups, List<Bytes> guests) {
+    public static final StateOwners NONE = new StateOwners(false, List.of(), List.of());
+
+    static StateOwners of(Configuration configuration) {
+        if (configuration.revision() < GroupLimits.REVISION
+                || configuration.roster().byzantine()
+                || !GroupLimits.usual(configuration.settings()).hasUsualShare()) {
+            return NONE;
+        }
+        return new StateOwners(
+                true,
+                configuration.groups().stream()
+                        .filter(group -> !group.services().isEmpty())
+                        .map(GroupDefinition::id)
+                        .toList(),
+                configuration.clients().stream()
+                        .filter(client -> configuration.epoch() > 0 && isGuest(client, configuration))
+                        .map(EnrolledClient::key)
+                        .toList());
+    }
+
+    private static boolean isGuest(EnrolledClient client, Configuration configuration) {
+        return !client.name().isEmpty()
+                && !client.admin()
+                && configuration.rights(client.key()).isEmpty()
+                && configuration.roster().members().stream()
+                        .noneMatch(member -> MemberKeys.isOf(member, client)
+                                || client.equals(Invitation.ofNode(member.node(), client.key())));
+    }
+
+    /** For a key that is not restricted. */
+    boolean include(int group, Bytes key) {
+        return exist && !sharedGroups.contains(group) && !guests.contains(key);
+    }
+
+    /** Text, for {@link EpochSettings}. */
+    String encode() {
+        return exist
+                ? sharedGroups.stream().map(String::valueOf).collect(Collectors.joining(",")) + "/"
+                        + guests.stream().map(Bytes::toHex).collect(Collectors.joining(","))
+                : "";
+    }
+
+    static StateOwners decode(String text) {
+        String[] lists = text.split("/", -1);
+        return text.isEmpty()
+                ? NONE
+                : new StateOwners(
+                        true,
+                        items(lists[0]).map(Integer::valueOf).toList(),
+                        items(lists[1]).map(Bytes::fromHex).toList());
+    }
+
+    private static Stream<String> items(String list) {
+        return list.isEmpty() ? Stream.empty() : Stream.of(list.split(",", -1));
+    }
+}

@@ -1,0 +1,95 @@
+package io.concordat.change.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.Roster;
+import io.concordat.config.Settings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class GroupLimitsTest {
+    private static final long MIB = 1 << 20;
+
+    private Configuration cluster = Configuration.first(
+            new Roster("raft", List.of(new ClusterMember(1, Bytes.wrap(new byte[32]), true, "", 0, 0, ""))),
+            List.of(),
+            List.of(group(0)),
+            Settings.NONE,
+            6);
+
+    private static GroupDefinition group(int id) {
+        return new GroupDefinition(id, "g" + id, List.of(), List.of("1"), 0);
+    }
+
+    /** As members with the default heap answer, whose fullest group holds so many MiB. */
+    private static String refusal(Configuration next, long fullest) {
+        long limit = GroupLimits.usual(next.settings()).state();
+        int groups = next.groups().size();
+        if (groups * limit + (groups - 1) * GroupLimits.OF_AN_EMPTY_GROUP > 256 * MIB) {
+            return "more than jvm.heap";
+        }
+        return fullest * MIB > limit ? "would be limited to less" : "";
+    }
+
+    /** Creates groups one by one, and returns each new limit in MiB. */
+    private List<Long> growTo(int groups, long fullest) {
+        List<Long> limits = new ArrayList<>();
+        for (int id = cluster.groups().size(); id < groups; id++) {
+            RoomSearch search = new RoomSearch();
+            Configuration added = cluster.withGroup(group(id));
+            Configuration next = search.limited(added, id);
+            while (!refusal(next, fullest).isEmpty()) {
+                if (!search.continuesAfter(refusal(next, fullest))) {
+                    throw new IllegalStateException(search.obstacle());
+                }
+                next = search.limited(added, id);
+            }
+            if (!next.equals(added)) {
+                limits.add(GroupLimits.usual(next.settings()).state() / MIB);
+            }
+            cluster = next;
+        }
+        return limits;
+    }
+
+    @Test
+    void aFewGroupsDivideTheRoomAndFurtherOnesSeldomChangeTheLimit() {
+        assertThat(growTo(8, 0)).containsExactly(127L, 84L, 62L, 49L, 40L, 34L, 29L);
+        assertThat(growTo(227, 0)).containsExactly(15L, 8L, 4L, 2L, 1L);
+        assertThatThrownBy(() -> growTo(228, 0)).hasMessageContaining("jvm.heap");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 81", "9, 28", "20, 12", "63, 4"})
+    void aCreationSucceedsWheneverSomeLimitFitsTheHeapAndTheFullestGroup(long fullest, int mostGroups) {
+        growTo(mostGroups, fullest);
+        assertThatThrownBy(() -> growTo(mostGroups + 1, fullest)).hasMessageContaining("would be limited");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "256MiB, 128MiB, 1GiB, 512MiB",
+        "105MiB, 52MiB, 1GiB, 512MiB",
+        "16MiB, 128MiB, 1GiB, 512MiB",
+        "1GiB, 512MiB, 600MiB, 300MiB",
+        "256MiB, 128MiB, 64MiB,",
+        "256MiB, 10MiB, 1GiB,"
+    })
+    void onlyAUsualShareFollowsTheState(String state, String share, String chosen, String following) {
+        Settings present = Settings.of(Map.of(GroupLimits.STATE, state, GroupLimits.PER_CLIENT, share));
+        assertThat(GroupLimits.expanded(Map.of(GroupLimits.STATE, chosen), present)
+                        .get(GroupLimits.PER_CLIENT))
+                .isEqualTo(following);
+        Map<String, String> both = Map.of(GroupLimits.STATE, chosen, GroupLimits.PER_CLIENT, "3MiB");
+        assertThat(GroupLimits.expanded(both, present)).isEqualTo(both);
+    }
+}
