@@ -16,7 +16,6 @@ import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.pbft.SlotWindow.Slot;
-import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.HardState;
@@ -149,12 +148,10 @@ final class Agreement {
     private long propose(List<Bundle> bundles, long wallMillis) {
         long view = core.view.number();
         declare(view);
-        Batch batch = Batch.of(next, core.timeToPropose(core.now()), wallMillis, bundles);
-        core.time.accepted(batch.proposedNanos(), core.now());
+        Batch batch = Batch.of(next, core.time.propose(next, core.now()), wallMillis, bundles);
         Statement statement = core.sign(Phase.PRE_PREPARE, view, next, batch.digest(core.context));
         proposed.values().removeIf(index -> index <= execution.executed());
         bundles.forEach(bundle -> proposed.put(bundle.digest(), batch.index()));
-        core.roundTrip.proposed(next, core.now());
         next++;
         // The proposal need not be durable: a primary that restarts proposes nothing more in its view.
         PrePrepare proposal = new PrePrepare(statement, batch);
@@ -224,16 +221,14 @@ final class Agreement {
             boolean current =
                     core.view.active() && statement.view() == core.view.number() && core.slots.inWindow(index);
             boolean measured = current && index > execution.executed();
-            if (measured && !(follows(index) && nanos <= core.time.limit(core.now()))) {
+            if (measured && (!follows(index) || core.time.isEarly(nanos, core.now()))) {
                 return;
             }
             if (measured && !hasRoomFor(index)) {
                 return;
             }
             early.remove(index);
-            if (measured && nanos < core.time.agreed()) {
-                // It has waited while later times were agreed. Measured from it, no correct proposal would be
-                // plausible.
+            if (measured && core.time.isOutdated(nanos)) {
                 continue;
             }
             if (measured) {
@@ -349,8 +344,7 @@ final class Agreement {
     void viewBegins(NewView view, long now) {
         restored(view);
         next = Math.max(reproposed, execution.executed()) + 1;
-        core.time.begin(now);
-        core.roundTrip.viewBegins();
+        core.time.viewBegan(now);
         offered = 0;
         early.clear();
         proposed.clear();
@@ -457,7 +451,7 @@ final class Agreement {
         PreparedCertificate certificate =
                 new PreparedCertificate(proposal, prepares.subList(0, core.quorums.prepares()));
         slot.prepared(certificate);
-        core.roundTrip.prepared(slot.index(), core.now());
+        core.time.prepared(slot.index(), core.now());
         Statement commit = core.sign(Phase.COMMIT, view, slot.index(), proposal.digest());
         slot.ownCommit(commit, core.out.write(PbftRecords.prepared(certificate, commit)));
         sendAfterSync(new Vote(commit));
@@ -549,7 +543,7 @@ final class Agreement {
     /**
      * Why a backup does not accept a PRE-PREPARE; null if it does. {@link PbftCodec} has checked signatures and digest.
      */
-    static @Nullable String validate(PrePrepare message, int sender, BackupState at, ClusterTime time, long now) {
+    static @Nullable String validate(PrePrepare message, int sender, BackupState at, TimeBounds time, long now) {
         Statement statement = message.statement();
         long view = at.view().number();
         int primary = at.view().primary();

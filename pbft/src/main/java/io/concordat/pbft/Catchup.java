@@ -12,21 +12,17 @@ import io.concordat.pbft.PbftMessage.Fetch;
 import io.concordat.pbft.PbftMessage.Offer;
 import io.concordat.pbft.SlotWindow.Slot;
 import io.concordat.pbft.internal.Complaints;
-import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.runtime.Invariant;
 import io.concordat.runtime.internal.TransitClock;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,7 +142,7 @@ final class Catchup {
         if (complaints != null) {
             core.out.send(complaints);
         }
-        followTime();
+        core.time.beatDue(lastVoted(), core.now());
         int asked = nextSource();
         executedAtBeat = execution.executed();
         for (int node : core.quorums.members()) {
@@ -227,51 +223,17 @@ final class Catchup {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /**
-     * After a pause, the limit of this replica for cluster time is too low for a correct primary. It takes a limit that
-     * a quorum of others reports. Only replicas count that have executed all slots that this one has voted for.
-     */
-    private void followTime() {
-        long voted = core.slots.above(execution.executed(), core.config.window()).stream()
+    private long lastVoted() {
+        return core.slots.above(execution.executed(), core.config.window()).stream()
                 .filter(slot -> slot.proposal() != null)
                 .mapToLong(Slot::index)
                 .reduce(execution.executed(), Math::max);
-        Stream<Peer> counted = peers.values().stream().filter(peer -> peer.beat.index() >= voted);
-        reachedBy(core.quorums.quorum(), counted.map(peer -> peer.beat.time()))
-                .ifPresent(limit -> core.time.follow(limit, core.now()));
     }
 
-    /**
-     * Proposals with a later time than a quorum accepts would wait there, each of them. With too few recent beats, as
-     * after a sleep, the last bound stays: the backups have not regained the time that they have lost.
-     *
-     * <p>A backup's limit grows while its beat and the next proposal travel. A primary that ignored this would lower
-     * its time, the backups would lower their limits in turn, and so on with every proposal.
-     */
-    private void boundTime() {
-        Stream<Long> limits = peers.values().stream()
-                .filter(peer -> !peer.beat.silent() && core.now() - peer.beatAt < 3 * core.config.idleBeatNanos())
-                .map(peer -> peer.beat.time() + core.now() - peer.beatAt);
-        reachedBy(core.quorums.quorum() - 1, limits)
-                .map(limit -> Math.min(limit, limitAfterTransit()) + core.roundTrip.nanos())
-                .ifPresent(limit -> core.time.acceptable(limit, core.now()));
-    }
-
-    /**
-     * A proposal that is still in transit will set the backups' limits back to its own time plus the surplus, which no
-     * beat shows yet. A later one with the present time would wait there for as long as the first one has travelled,
-     * and the backups would blame the primary. This bounds that wait by one more surplus.
-     */
-    private long limitAfterTransit() {
+    private @Nullable Batch oldestInTransit() {
         Slot oldest = contact.anyInTransit() ? core.slots.find(execution.executed() + 1) : null;
         Statement proposal = oldest == null ? null : oldest.proposalOf(core.view.number());
-        Batch batch = oldest == null || proposal == null ? null : oldest.body(proposal.digest());
-        return batch == null ? Long.MAX_VALUE : batch.proposedNanos() + 2 * ClusterTime.SURPLUS_NANOS;
-    }
-
-    /** The highest value that so many {@code replicas} reach. */
-    private static Optional<Long> reachedBy(int replicas, Stream<Long> values) {
-        return values.sorted(Comparator.reverseOrder()).skip(replicas - 1L).findFirst();
+        return oldest == null || proposal == null ? null : oldest.body(proposal.digest());
     }
 
     /** The replica to ask for decided slots; 0 for none. While slots arrive, none is asked. */
@@ -347,9 +309,10 @@ final class Catchup {
         Peer peer = peers.computeIfAbsent(sender, s -> new Peer(beat, core.now() - core.config.beatNanos()));
         peer.beat = beat;
         peer.beatAt = core.now();
+        core.time.beatReceived(sender, beat, core.now());
         changer.reported(sender, beat.silent(), beat.active());
         if (core.view.leads()) {
-            boundTime();
+            core.time.boundProposals(oldestInTransit(), core.now());
         }
         if (beat.asks()) {
             serve(sender, peer, beat.index() + 1);

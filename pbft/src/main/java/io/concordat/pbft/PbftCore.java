@@ -8,11 +8,12 @@ import io.concordat.crypto.Signer;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.internal.Complaints;
-import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.StepOutput;
 import io.concordat.runtime.Invariant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -38,14 +39,15 @@ final class PbftCore {
     final StepOutput out;
     final OwnWrites writes = new OwnWrites();
     final CurrentView view;
-    final ClusterTime time;
-    final RoundTrip roundTrip = new RoundTrip();
+    final TimeBounds time;
     final SlotWindow slots;
     final DiskReserve reserve;
     final DecidedBundles decided = new DecidedBundles();
     private final SortedSet<String> evidence = new TreeSet<>();
     private final SortedSet<Integer> provenByzantine = new TreeSet<>();
     private final SortedMap<Integer, Allowance> answers = new TreeMap<>();
+
+    private final boolean startedWithDecisions;
 
     private long now = Long.MIN_VALUE; // a monotonic clock may be negative
 
@@ -63,7 +65,8 @@ final class PbftCore {
         this.out =
                 new StepOutput(quorums.members().stream().filter(m -> m != self).toList(), start.nextIoSeq());
         this.view = new CurrentView(quorums, self, start.hardState().term(), PbftRecords.viewHadBegun(start));
-        this.time = new ClusterTime(start.lastProposedNanos(), 0);
+        this.time = new TimeBounds(start.lastProposedNanos(), quorums.quorum(), config.idleBeatNanos());
+        this.startedWithDecisions = start.tail().index() > 1;
         this.slots = new SlotWindow(config.window(), config.firstIndex());
         this.reserve = new DiskReserve(quorums.size());
 
@@ -80,27 +83,21 @@ final class PbftCore {
     void now(long moment) {
         if (now == Long.MIN_VALUE) {
             view.started(moment);
-            continueTime(moment);
+            time.restarted(startedWithDecisions, votedBatches(), moment);
         }
         now = Math.max(now, moment);
     }
 
-    /**
-     * The primary may have used its surplus before this replica restarted, so it gets none. The allowance for a new
-     * cluster ends with the first vote, because others may have decided what this replica has only accepted.
-     */
-    private void continueTime(long moment) {
-        time.continued(moment);
-        if (time.agreed() > 0) {
-            return;
-        }
+    private List<Batch> votedBatches() {
+        List<Batch> voted = new ArrayList<>();
         for (SlotWindow.Slot slot : slots.all()) {
             Statement proposal = slot.proposal();
             Batch batch = proposal == null ? null : slot.body(proposal.digest());
-            if (batch != null && batch.proposedNanos() > 0) {
-                time.accepted(batch.proposedNanos() - ClusterTime.SURPLUS_NANOS, moment);
+            if (batch != null) {
+                voted.add(batch);
             }
         }
+        return voted;
     }
 
     /**
@@ -231,8 +228,7 @@ final class PbftCore {
         }
     }
 
-    /** The primary is part of each quorum for its proposals, so it keeps its own bound like any other member. */
     long timeToPropose(long nanos) {
-        return Math.min(time.at(nanos), time.limit(nanos));
+        return time.proposable(nanos);
     }
 }

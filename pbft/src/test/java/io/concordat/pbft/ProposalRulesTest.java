@@ -9,7 +9,6 @@ import io.concordat.pbft.Agreement.BackupState;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.PbftCore.CurrentView;
 import io.concordat.pbft.PbftMessage.PrePrepare;
-import io.concordat.protocol.ClusterTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +17,7 @@ class ProposalRulesTest {
     private static final long SECOND = 1_000_000_000L;
 
     private final SlotWindow slots = new SlotWindow(128, 64);
-    private final ClusterTime time = new ClusterTime(10 * SECOND, 0);
+    private final TimeBounds time = new TimeBounds(10 * SECOND, 3, SECOND);
 
     @Test
     void thePrimarysProposalInTheWindowIsTaken() {
@@ -92,13 +91,13 @@ class ProposalRulesTest {
     void agreedTimeCountsWhateverTheOwnClockShows() {
         time.agreed(100 * SECOND, SECOND);
         assertThat(validate(proposal(4, 65, 1, 100 * SECOND))).isNull();
-        assertThat(time.at(2 * SECOND)).isEqualTo(101 * SECOND);
+        assertThat(time.proposable(2 * SECOND)).isEqualTo(101 * SECOND);
     }
 
     @Test
     void betweenViewsTimeDoesNotAdvance() {
-        time.begin(50 * SECOND);
-        assertThat(time.at(51 * SECOND)).isEqualTo(11 * SECOND);
+        time.viewBegan(50 * SECOND);
+        assertThat(time.proposable(51 * SECOND)).isEqualTo(11 * SECOND);
     }
 
     @Test
