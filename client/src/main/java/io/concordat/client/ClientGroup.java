@@ -10,6 +10,7 @@ import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.ObservedCalls;
 import io.concordat.client.internal.feed.RemoteFeed;
+import io.concordat.client.internal.session.Sequence;
 import io.concordat.client.internal.session.SharedSession;
 import java.time.Duration;
 import java.util.Objects;
@@ -125,12 +126,23 @@ public final class ClientGroup implements Group {
 
     @Override
     public CompletableFuture<Outcome> submit(Bytes command) {
+        return submitIn(null, command);
+    }
+
+    @Override
+    public long submitAll(Iterable<Bytes> commands, Consumer<Outcome> outcomes) {
+        Objects.requireNonNull(outcomes, "outcomes");
+        Sequence sequence = new Sequence();
+        return sequence.run(commands.iterator(), command -> submitIn(sequence, command), sessions::share, outcomes);
+    }
+
+    private CompletableFuture<Outcome> submitIn(@Nullable Sequence sequence, Bytes command) {
         ObservedCalls observed = client.core.context.observed;
         return mapped(
                 command,
                 observed == null
-                        ? sessions.submit(command, timeout)
-                        : observed.command(() -> sessions.submit(command, timeout)));
+                        ? sessions.submit(sequence, command, timeout)
+                        : observed.command(() -> sessions.submit(sequence, command, timeout)));
     }
 
     @Override

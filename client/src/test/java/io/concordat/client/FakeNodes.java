@@ -22,6 +22,9 @@ import java.util.stream.Stream;
 final class FakeNodes implements ClientDialer {
     static final long LATENCY = 100_000;
 
+    /** What each node names as the share of a session. */
+    final Map<Integer, Integer> shares = new TreeMap<>();
+
     private final VirtualRuntime runtime;
     private final List<Wire> wires = new ArrayList<>();
     final List<Arrived> arrived = new ArrayList<>();
@@ -194,7 +197,7 @@ final class FakeNodes implements ClientDialer {
     }
 
     void accept(Arrived what) {
-        what.wire.say(Frame.of(Frame.Kind.REPLIES, 0, head(what.bundle()).build(), Bytes.EMPTY));
+        what.wire.say(Frame.of(Frame.Kind.REPLIES, 0, head(what).build(), Bytes.EMPTY));
     }
 
     /** Replies to each command with its own bytes and a mark. */
@@ -211,10 +214,7 @@ final class FakeNodes implements ClientDialer {
         what.wire.say(Frame.of(
                 Frame.Kind.REPLIES,
                 0,
-                head(what.bundle())
-                        .setFirstNumber(first)
-                        .setCount(results.size())
-                        .build(),
+                head(what).setFirstNumber(first).setCount(results.size()).build(),
                 payload.toBytes()));
     }
 
@@ -222,7 +222,7 @@ final class FakeNodes implements ClientDialer {
         what.wire.say(Frame.of(
                 Frame.Kind.REPLIES,
                 0,
-                head(what.bundle())
+                head(what)
                         .setError(code)
                         .setLeader(leader)
                         .setNothingHappened(nothingHappened)
@@ -235,10 +235,7 @@ final class FakeNodes implements ClientDialer {
         what.wire.say(Frame.of(
                 Frame.Kind.REPLIES,
                 0,
-                head(what.bundle())
-                        .setFirstNumber(index)
-                        .setError("SESSION_STALE")
-                        .build(),
+                head(what).setFirstNumber(index).setError("SESSION_STALE").build(),
                 Bytes.EMPTY));
     }
 
@@ -246,7 +243,7 @@ final class FakeNodes implements ClientDialer {
         what.wire.say(Frame.of(
                 Frame.Kind.REPLIES,
                 0,
-                head(what.bundle())
+                head(what)
                         .setError("BUSY")
                         .setNothingHappened(true)
                         .setRetryAfterMillis(retryAfterMillis)
@@ -286,9 +283,13 @@ final class FakeNodes implements ClientDialer {
                 payload.toBytes()));
     }
 
-    private static Head head(Bundle bundle) {
-        return new Head(ClientWire.Replies.newBuilder()
-                .setSession(ByteString.copyFrom(bundle.session().toArray()))
+    private Head head(Arrived what) {
+        Bundle bundle = what.bundle();
+        ClientWire.Replies.Builder offer = ClientWire.Replies.newBuilder();
+        if (shares.containsKey(what.node())) {
+            offer.setShare(shares.get(what.node()));
+        }
+        return new Head(offer.setSession(ByteString.copyFrom(bundle.session().toArray()))
                 .setFirstNumber(bundle.firstNumber())
                 .setCount(bundle.count())
                 .setKind(bundle.kind().ordinal()));

@@ -11,7 +11,7 @@ public interface Group {
 
     /**
      * Replicates a command and executes it exactly once. Finds the leader by itself. Completes within the timeout of
-     * the node or client, by default 10 seconds.
+     * the node or client, by default 10 seconds. It never blocks: an overloaded group refuses with {@code BUSY}.
      *
      * <p>The commands of one thread are executed in the order of submission, even if they continue in a new session.
      */
@@ -19,6 +19,22 @@ public interface Group {
 
     default CompletableFuture<Outcome> submit(byte[] command) {
         return submit(Bytes.copyOf(command));
+    }
+
+    /**
+     * Executes a sequence of any length in order, at the rate of the group and in bounded memory. Blocks until its end,
+     * and takes each command only when there is room for it. The timeout limits the time without any reply.
+     *
+     * <p>After a command without a reply, no further one is sent, but those that were already sent may be executed. An
+     * exception of the iterator is thrown once the commands before it have ended, and one of {@code outcomes} at once.
+     *
+     * @param outcomes gets the outcome of each command that was taken, in order, on the calling thread
+     * @return the number of commands
+     * @throws OutcomeException for the first command without a reply, once all that were taken have ended
+     * @throws java.util.concurrent.CancellationException if the thread is interrupted, likewise. It stays interrupted
+     */
+    default long submitAll(Iterable<Bytes> commands, Consumer<Outcome> outcomes) {
+        throw new UnsupportedOperationException("this view of the group " + name() + " takes no sequence; use submit");
     }
 
     /** The same group and session, with another timeout for each call. */

@@ -4,8 +4,12 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.runtime.internal.CallFuture;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 /**
  * A group whose state machine is a {@link TypedStateMachine}. Futures complete with the reply, or fail with {@link
@@ -34,6 +38,37 @@ public final class TypedGroup<Q, R> {
     /** Replicates and executes a command exactly once. */
     public CompletableFuture<R> submit(Q command) {
         return typed(group.submit(encode(command)));
+    }
+
+    /** Executes a sequence of any length in order, and waits for room as it goes: {@link Group#submitAll}. */
+    public long submitAll(Iterable<? extends Q> commands) {
+        return submitAll(commands, (command, reply) -> {});
+    }
+
+    /** As above. {@code replies} gets each command that has a reply, in order, on the calling thread. */
+    public long submitAll(Iterable<? extends Q> commands, BiConsumer<? super Q, ? super R> replies) {
+        Objects.requireNonNull(replies, "replies");
+        Iterator<? extends Q> source = commands.iterator();
+        Queue<Q> open = new ArrayDeque<>();
+        Iterator<Bytes> encoded = new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return source.hasNext();
+            }
+
+            @Override
+            public Bytes next() {
+                Q command = Objects.requireNonNull(source.next(), "a command of the sequence is null");
+                open.add(command);
+                return encode(command);
+            }
+        };
+        return group.submitAll(() -> encoded, outcome -> {
+            Q command = open.remove();
+            if (outcome instanceof Outcome.Reply) {
+                replies.accept(command, reply(outcome));
+            }
+        });
     }
 
     /** Reads linearizably. */

@@ -74,6 +74,7 @@ public final class PbftProtocol implements Protocol {
     private long keptAfter = Long.MAX_VALUE;
     private long executed;
     private long executedAtTick;
+    private long handedAtTick;
     private Set<Integer> inTransit = Collections.emptySortedSet();
 
     public PbftProtocol(ProtocolStart start) {
@@ -155,6 +156,7 @@ public final class PbftProtocol implements Protocol {
                         idle && core.view.active(),
                         contact.heardAt(primary),
                         changer.fault()));
+        handedAtTick = execution.handed();
         if (monitor.takeForward() && core.view.active() && primary != core.self) {
             requests.forward(primary, execution.executed());
         }
@@ -173,7 +175,9 @@ public final class PbftProtocol implements Protocol {
             return Standing.IN_TRANSIT;
         }
         boolean windowFull = core.view.active() && !core.slots.inWindow(execution.executed() + 1);
-        return windowFull || catchup.behind() || execution.congested() || requests.awaitsNextDeadline()
+        // A correct primary holds requests back while the state machine has enough to do.
+        boolean machineBusy = core.view.active() && execution.applied() < handedAtTick;
+        return windowFull || machineBusy || catchup.behind() || execution.congested() || requests.awaitsNextDeadline()
                 ? Standing.HINDERED
                 : Standing.CURRENT;
     }

@@ -214,6 +214,11 @@ final class SlotExecution {
         apply(next);
     }
 
+    /** The last slot that the state machine has executed. */
+    long applied() {
+        return applied;
+    }
+
     void applied(long index) {
         applied = Math.max(applied, index);
         core.decided.applied(index);

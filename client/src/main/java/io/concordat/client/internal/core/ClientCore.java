@@ -469,6 +469,14 @@ public final class ClientCore {
         }
 
         @Override
+        public void offered(int node, Bytes id, int share) {
+            SessionCore session = sessions.find(id);
+            if (session != null && context.setup.nodes().contains(node)) {
+                session.offered(node, share);
+            }
+        }
+
+        @Override
         public void lost(NodeConnection connection, String code, String message) {
             connections.remove(connection);
             if (context.isClosed()) {

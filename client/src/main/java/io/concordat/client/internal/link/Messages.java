@@ -18,6 +18,7 @@ import io.concordat.transport.wire.ClientWire;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the requests of a client and decodes the answers of nodes. The wire format is in {@code client.proto}. */
@@ -128,7 +129,11 @@ public final class Messages {
     }
 
     /** An answer with the epoch that its sender names. */
-    public record Received(Answer answer, long epoch) {}
+    public record Received(Answer answer, long epoch, OptionalInt share) {
+        Received(Answer answer, long epoch) {
+            this(answer, epoch, OptionalInt.empty());
+        }
+    }
 
     /** An answer of a node. Decoded on I/O threads; the bytes may be hostile. */
     public sealed interface Answer {
@@ -287,7 +292,15 @@ public final class Messages {
             return switch (frame.kind()) {
                 case REPLIES -> {
                     ClientWire.Replies in = Protobuf.decode(ClientWire.Replies.parser(), header);
-                    yield new Received(replies(in, frame.joinedPayload(), limits), in.getEpoch());
+                    // Members of release 0.5 name no share, and set no limit.
+                    int share = in.hasShare() && in.getShare() >= 0 ? in.getShare() : Integer.MAX_VALUE;
+                    Answer answer = replies(in, frame.joinedPayload(), limits);
+                    // A renewal must not take away what the commands of its session have earned.
+                    boolean counts =
+                            answer instanceof Results || (answer instanceof Control opened && opened.timeToLive() > 0);
+                    boolean served = in.getError().isEmpty() || in.getError().equals(ErrorCode.BUSY.name());
+                    yield new Received(
+                            answer, in.getEpoch(), counts && served ? OptionalInt.of(share) : OptionalInt.empty());
                 }
                 case QUERY_REPLY -> {
                     ClientWire.QueryReply in = Protobuf.decode(ClientWire.QueryReply.parser(), header);

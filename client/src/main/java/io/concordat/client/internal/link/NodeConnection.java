@@ -1,5 +1,6 @@
 package io.concordat.client.internal.link;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.internal.link.Messages.Answer;
 import io.concordat.error.ErrorCode;
@@ -39,6 +40,9 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
         void answered(NodeConnection connection, Answer answer, long epoch);
 
         /** Called at most once for a connection, also if it never opened. */
+        /** Before {@link #answered}: the node lets {@code session} have so many commands in flight. */
+        void offered(int node, Bytes session, int share);
+
         void lost(NodeConnection connection, String code, String message);
     }
 
@@ -114,6 +118,9 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
         context.loop.executeHereWhenIdle(() -> {
             waiting.addAndGet(-weight);
             if (!ended) {
+                received.share()
+                        .ifPresent(
+                                share -> events.offered(node, received.answer().session(), share));
                 events.answered(this, received.answer(), received.epoch());
             }
         });

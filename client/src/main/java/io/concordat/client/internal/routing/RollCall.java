@@ -1,5 +1,6 @@
 package io.concordat.client.internal.routing;
 
+import io.concordat.api.Condition;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.WakeUp;
 import io.concordat.transport.wire.ClientWire.StatusReply;
@@ -41,6 +42,9 @@ public final class RollCall {
     private final SortedSet<Integer> asked = new TreeSet<>();
     /** The last reply of each member in the present silence. */
     private final SortedMap<Integer, Reply> replies = new TreeMap<>();
+
+    /** When each voter has replied that it has a quorum and unexecuted batches, if that was its last reply. */
+    private final SortedMap<Integer, Long> executingAt = new TreeMap<>();
 
     /** Whether something was sent, or has waited to be sent, since the group's last answer. */
     private boolean silent;
@@ -104,6 +108,18 @@ public final class RollCall {
         silent = false;
         answersOfGroup++;
         replies.clear();
+    }
+
+    /** Whether the group has said nothing for so long that the members have had time to reply. */
+    public boolean isSilent() {
+        return silent && context.now() - quietSince > 2 * SILENCE_NANOS;
+    }
+
+    /** Whether the group is silent because its state machine is busy. */
+    public boolean findsBacklog() {
+        executingAt.values().removeIf(at -> context.now() - at > 2 * LONGEST_PAUSE_NANOS);
+        return executingAt.size()
+                >= context.setup.replies().matchingReplies(context.setup.nodes().size());
     }
 
     /** A session has begun to wait for events, without a request. */
@@ -179,9 +195,17 @@ public final class RollCall {
         long answersBefore = answersOfGroup;
         CompletableFuture<?> unused = client.whoLeads(node, wakes).whenComplete((status, failure) -> {
             asked.remove(node);
+            executingAt.remove(node);
             if (failure != null) {
                 replies.remove(node);
-            } else if (silent && answersBefore == answersOfGroup && needsLeader()) {
+                return;
+            }
+            if (context.setup.nodes().contains(node)
+                    && status.getAppliedIndex() < status.getCommitIndex()
+                    && !status.containsConditions(Condition.NO_QUORUM)) {
+                executingAt.put(node, context.now());
+            }
+            if (silent && answersBefore == answersOfGroup && needsLeader()) {
                 replied(node, status);
             }
         });

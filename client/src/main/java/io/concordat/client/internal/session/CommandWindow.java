@@ -10,6 +10,7 @@ import io.concordat.runtime.Invariant;
 import io.concordat.runtime.internal.CallFuture;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -33,9 +34,16 @@ final class CommandWindow {
     /** Ample for the headers and signatures of the bundles in flight. */
     private static final int HEADERS = 1 << 10;
 
+    static final Outcome.Refused OVERLOADED = new Outcome.Refused(
+            ErrorCode.BUSY.name(),
+            "the group is overloaded, and could not have executed the command in time;"
+                    + " submit fewer commands at once, or let submitAll wait for room");
+
     private Limits limits;
     private final AtomicLong held;
     private final ArrayDeque<PendingCommand> queue = new ArrayDeque<>();
+    /** Commands of a broken {@link Sequence}, whose callers have yet to be notified. */
+    private final List<PendingCommand> skipped = new ArrayList<>();
     /** Bundles to repeat unchanged, by their first number. */
     private final NavigableMap<Long, Bundle> unanswered = new TreeMap<>();
 
@@ -44,6 +52,10 @@ final class CommandWindow {
     private long next = 1;
     private long sendAt = 1;
     private long earliestDeadline = Long.MAX_VALUE;
+    /** Whether a command has come too late to the head of the queue, since the queue was last empty. */
+    private boolean overloaded;
+    /** The timeouts of a {@link Sequence} count from here. */
+    private long servedAt = Long.MIN_VALUE;
 
     /**
      * The commands of one bundle, numbered from {@code first}.
@@ -101,6 +113,60 @@ final class CommandWindow {
         return decided;
     }
 
+    /**
+     * Refuses the waiting commands that would not be answered in time, and returns them. Under a lasting overload the
+     * oldest command would otherwise always leave just before its deadline, and be executed for nobody.
+     *
+     * <p>Once that has happened, a command needs half of its timeout, and the queue is cut to a quarter, so that
+     * callers are refused early. Before, no forecast refuses a command: a cold group soon becomes many times faster.
+     *
+     * @param sent how many commands are about to be sent
+     * @param answerNanos how long an answer takes
+     */
+    List<PendingCommand> shed(long now, int sent, long answerNanos, int perSecond) {
+        List<PendingCommand> decided = new ArrayList<>();
+        overloaded &= answerNanos > 0;
+        int kept = overloaded || earliestDeadline - now < 2 * answerNanos ? 0 : sent;
+        for (Iterator<PendingCommand> all = queue.iterator(); kept < sent && all.hasNext(); ) {
+            PendingCommand command = all.next();
+            long needed = Math.max(2 * answerNanos, overloaded ? command.timeout / 2 : 0);
+            // A new command is always tried, or a slow answer would never be followed by a faster one.
+            if (command.sequence == null && command.deadline - now < Math.min(needed, command.timeout / 4 * 3)) {
+                all.remove();
+                release(command);
+                command.decide(OVERLOADED, decided);
+                overloaded = true;
+            } else {
+                kept++;
+            }
+        }
+        int early = decided.size();
+        while (overloaded
+                && queue.size() > sent
+                && queue.getLast().sequence == null
+                && 1e9 * (queue.size() - sent) / perSecond > queue.getLast().timeout / 4.0) {
+            release(queue.getLast());
+            queue.removeLast().decide(OVERLOADED, decided);
+        }
+        Collections.reverse(decided.subList(early, decided.size()));
+        overloaded &= queue.size() > sent;
+        return decided;
+    }
+
+    /** The group serves this session, which may send again from {@code moment} on. */
+    void servedAt(long moment) {
+        servedAt = moment;
+    }
+
+    /** Of a command that was sent and has no result yet; otherwise 0. */
+    long timeoutOf(long number) {
+        return number >= base && number < next ? at(number).timeout : 0;
+    }
+
+    private long deadlineOf(PendingCommand command) {
+        return command.sequence == null ? command.deadline : Math.max(command.deadline, servedAt + command.timeout);
+    }
+
     void enqueue(PendingCommand command) {
         queue.addLast(command);
         earliestDeadline = Math.min(earliestDeadline, command.deadline);
@@ -134,11 +200,11 @@ final class CommandWindow {
     }
 
     /**
-     * The next bundle: first commands to repeat, then new ones until it has {@code enoughBytes}. Null when there are
-     * none, or no room for them.
+     * The next bundle: first commands to repeat, then new ones until it has enough commands or bytes. Null when there
+     * are none, or no room for them.
      */
     @Nullable
-    Sending nextSending(long enoughBytes) {
+    Sending nextSending(int enoughCommands, long enoughBytes) {
         if (overfillsSession()) {
             return null;
         }
@@ -154,7 +220,7 @@ final class CommandWindow {
             if (command == null || size + 4 + command.bytes.length() > limits.bundleBytes()) {
                 break;
             }
-            if (sendAt == next && size >= enoughBytes) {
+            if (sendAt == next && (size >= enoughBytes || commands.size() >= enoughCommands)) {
                 break;
             }
             if (sendAt == next) {
@@ -162,7 +228,7 @@ final class CommandWindow {
                 number(command);
             }
             command.uncertainSends++;
-            deadline = Math.max(deadline, command.decided == null ? command.deadline : Long.MAX_VALUE);
+            deadline = Math.max(deadline, command.decided == null ? deadlineOf(command) : Long.MAX_VALUE);
             sendAt++;
             size += 4 + command.bytes.length();
             commands.add(command.bytes);
@@ -284,8 +350,8 @@ final class CommandWindow {
     }
 
     private void expire(PendingCommand command, long now, Outcome outcome, List<PendingCommand> decided) {
-        if (command.decided == null && command.deadline > now) {
-            earliestDeadline = Math.min(earliestDeadline, command.deadline);
+        if (command.decided == null && deadlineOf(command) > now) {
+            earliestDeadline = Math.min(earliestDeadline, deadlineOf(command));
         } else {
             command.decide(outcome, decided);
         }
@@ -293,7 +359,7 @@ final class CommandWindow {
 
     /** The session has ended: commands that were never sent are refused, the others are unknown. Returns them. */
     List<PendingCommand> abandon(Outcome.Refused refused) {
-        List<PendingCommand> decided = new ArrayList<>();
+        List<PendingCommand> decided = new ArrayList<>(takeSkipped());
         for (; base < next; base++) {
             PendingCommand command = at(base);
             Outcome unknown = new Outcome.Unknown(refused.code() + ": " + refused.message());
@@ -322,11 +388,20 @@ final class CommandWindow {
     }
 
     private boolean isDecided(PendingCommand command) {
+        if (command.sequence != null && command.sequence.isBroken()) {
+            command.decide(Sequence.BROKEN, skipped);
+        }
         if (command.decided == null && !command.isDone()) {
             return false;
         }
         release(command);
         return true;
+    }
+
+    List<PendingCommand> takeSkipped() {
+        List<PendingCommand> taken = skipped.isEmpty() ? List.of() : List.copyOf(skipped);
+        skipped.clear();
+        return taken;
     }
 
     private void number(PendingCommand command) {
@@ -367,6 +442,8 @@ final class CommandWindow {
      */
     static final class PendingCommand extends CallFuture<Outcome> {
         final Bytes bytes;
+        final long timeout;
+        final @Nullable Sequence sequence;
         long deadline;
 
         /** The command that was pushed before this one, while both are in {@link Submissions}. */
@@ -383,9 +460,11 @@ final class CommandWindow {
         /** Whether the result has arrived. */
         boolean resolved;
 
-        PendingCommand(Bytes bytes, long deadline) {
+        PendingCommand(Bytes bytes, long now, long timeout, @Nullable Sequence sequence) {
             this.bytes = bytes;
-            this.deadline = deadline;
+            this.timeout = timeout;
+            this.sequence = sequence;
+            this.deadline = now + timeout;
         }
 
         /** Sets the outcome, unless it was set before, and adds this command to {@code now}. */
@@ -393,6 +472,9 @@ final class CommandWindow {
             if (decided == null) {
                 decided = outcome;
                 now.add(this);
+                if (sequence != null) {
+                    sequence.decided(outcome);
+                }
             }
         }
 

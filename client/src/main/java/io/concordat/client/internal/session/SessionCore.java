@@ -73,7 +73,7 @@ public final class SessionCore {
     private final CommandWindow window;
     final SessionControl control;
     private final List<SentBundle> inFlight = new ArrayList<>();
-    private final BundlePipeline pipeline = new BundlePipeline();
+    private final SessionPace pace;
     /** Timed out, but an answer may still arrive. */
     private final List<SentBundle> overdue = new ArrayList<>();
 
@@ -90,7 +90,7 @@ public final class SessionCore {
     private boolean checksLimits;
     private int failures;
     private @Nullable Long missingSince;
-    private final SessionBackoff backoff;
+
     /** The last request to retry later, unless something has succeeded since. */
     private Answer.@Nullable Failure lastRefusal;
     /** Whether the session must register at a new leader at once, to receive its events. */
@@ -115,7 +115,7 @@ public final class SessionCore {
         this.delivery = new Delivery(context.loop, context::deliver, submissions, this::pump);
         this.window = new CommandWindow(context.setup.limits(), held);
         this.flow = context.flow;
-        this.backoff = new SessionBackoff(context);
+        this.pace = new SessionPace(context);
         this.wakeUp = new WakeUp(context.loop, context.clock, this::tick);
         this.control = new SessionControl(context, terms.timeToLive(), terms.openBy());
     }
@@ -141,7 +141,16 @@ public final class SessionCore {
         return ended == null && !control.state().isClosing();
     }
 
+    int share() {
+        return pace.share();
+    }
+
     public CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
+        return submitIn(null, command, timeout);
+    }
+
+    /** A {@code sequence} bounds its own memory. */
+    CompletableFuture<Outcome> submitIn(@Nullable Sequence sequence, Bytes command, Duration timeout) {
         int size = command.length() + CommandWindow.OVERHEAD;
         Limits limits = context.setup.limits();
         boolean fits = CommandWindow.fits(command, limits);
@@ -155,11 +164,13 @@ public final class SessionCore {
         if (!fits && !beyond && size > limits.pendingBytes()) {
             return CompletableFuture.completedFuture(CommandWindow.tooLong(command, limits));
         }
-        if (held.addAndGet(size) > limits.pendingBytes() + beyondLimits.get() && !beyond) {
+        if (held.addAndGet(size) > limits.pendingBytes() + beyondLimits.get() && !beyond && sequence == null) {
             held.addAndGet(-size);
-            return refused(ErrorCode.BUSY, "this session has too many bytes waiting; see limits.pending-bytes");
+            return refused(
+                    ErrorCode.BUSY,
+                    "this session has too many bytes waiting; see limits.pending-bytes, or use submitAll");
         }
-        PendingCommand pending = new PendingCommand(command, context.deadline(timeout));
+        PendingCommand pending = new PendingCommand(command, context.now(), Durations.nanos(timeout), sequence);
         if (beyond) {
             Futures.whenDone(pending, () -> beyondLimits.set(0));
         }
@@ -318,7 +329,7 @@ public final class SessionCore {
             goBack = false;
             window.goBack();
         }
-        if (backoff.isOver()) {
+        if (pace.mayRetry()) {
             sendWhatIsDue();
         }
         if (window.cannotRepeat()) {
@@ -332,6 +343,7 @@ public final class SessionCore {
         if (!checksLimits && window.waitsForHigherLimit()) {
             checkLimits();
         }
+        delivery.deliver(window.takeSkipped());
         rearm();
         assert brokenInvariant() == null
                 : "a session in the state " + control.state() + " breaks: " + brokenInvariant();
@@ -360,10 +372,7 @@ public final class SessionCore {
     }
 
     private void sendWhatIsDue() {
-        boolean commands = control.state().isRegistered()
-                && !goBack
-                && pipeline.hasRoom(inFlight.size(), context.now())
-                && window.hasUnsent();
+        boolean commands = control.state().isRegistered() && !goBack && window.hasUnsent() && pace.room(inFlight) > 0;
         Bundle due = control.due(window, use == Use.RECEIPT ? 0 : window.acknowledged(), events.acknowledged());
         if (!commands && due == null) {
             return;
@@ -378,8 +387,9 @@ public final class SessionCore {
             control.sent(leader, due.kind());
             lastNode = leader.node();
         }
-        while (commands && pipeline.hasRoom(inFlight.size(), context.now()) && flow.admits(turn)) {
-            CommandWindow.Sending next = window.nextSending(context.transfers.bundleBytes());
+        for (int room = pace.room(inFlight); commands && room > 0 && flow.admits(turn); room = pace.room(inFlight)) {
+            delivery.deliver(window.shed(context.now(), room, pace.lastingNanos(), pace.share()));
+            CommandWindow.Sending next = window.nextSending(room, context.transfers.bundleBytes());
             if (next == null) {
                 break;
             }
@@ -392,7 +402,7 @@ public final class SessionCore {
                     context.now(), context.setup.timeouts().alone(), queued, next.deadline());
             inFlight.add(new SentBundle(leader, bundle, context.now(), queued, aloneUntil, giveUpAt, false));
             lastNode = leader.node();
-            pipeline.sent(context.now());
+            pace.sent();
             leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt)), id(), next.first(), aloneUntil);
         }
     }
@@ -413,11 +423,16 @@ public final class SessionCore {
     }
 
     private long attemptOfBundles() {
-        return context.setup.timeouts().attempt() * CommandLimits.timeoutFactor(bytesInFlight);
+        return pace.attemptNanos() * CommandLimits.timeoutFactor(bytesInFlight);
     }
 
     private long giveUpAt() {
         return context.now() + context.setup.timeouts().attempt();
+    }
+
+    /** One voter lets this session have so many commands in flight. */
+    public void offered(int member, int share) {
+        pace.offered(member, share);
     }
 
     public void answered(GroupConnection from, Answer answer) {
@@ -462,14 +477,13 @@ public final class SessionCore {
         if (results.failure().none()) {
             boolean newest = false;
             for (SentBundle sent : inFlight) {
-                if (sent.connection() == from && sent.covers(results.first())) {
-                    newest = true;
-                    if (!sent.begun()) {
-                        pipeline.answeredAfter(context.now() - sent.sentAt());
-                    }
-                }
+                newest |= sent.connection() == from && sent.covers(results.first());
             }
-            measure(from, results.first());
+            SentBundle timed = measure(from, results.first());
+            if (timed != null && !timed.begun()) {
+                pace.answered(timed.sentAt(), window.timeoutOf(timed.first()));
+            }
+            window.servedAt(Math.max(context.now(), pace.nextBundleAt(0)));
             List<PendingCommand> decided = window.resolve(results.first(), results.outcomes());
             inFlight.removeIf(sent -> window.resolved(sent.first(), sent.count()));
             overdue.removeIf(sent -> window.resolved(sent.first(), sent.count()));
@@ -488,6 +502,9 @@ public final class SessionCore {
             if (sent.connection() == from && sent.first() == results.first()) {
                 giveUp(sent);
                 ErrorCode code = results.failure().error();
+                if (code == ErrorCode.BUSY) {
+                    pace.waited(sent.sentAt());
+                }
                 if (router.routing().provesNothingHappened(results.failure())) {
                     window.nothingHappened(sent.first(), certainCount(sent));
                 }
@@ -505,17 +522,18 @@ public final class SessionCore {
         }
     }
 
-    /** An answer may belong to any copy of a bundle, so the first one is timed. */
-    private void measure(GroupConnection from, long first) {
+    /** An answer may belong to any copy of a bundle, so the first one is timed. Returns that one. */
+    private @Nullable SentBundle measure(GroupConnection from, long first) {
         for (List<SentBundle> bundles : List.of(overdue, inFlight)) {
             for (SentBundle sent : bundles) {
                 if (sent.connection() == from && sent.first() == first) {
                     context.transfers.waited(
                             sent.queued(), context.now() - sent.sentAt(), sent.aloneUntil() - sent.sentAt());
-                    return;
+                    return sent;
                 }
             }
         }
+        return null;
     }
 
     /**
@@ -600,10 +618,11 @@ public final class SessionCore {
             end(new Outcome.Refused(code.name(), failure.text()));
         } else if (failure.isBusy()) {
             lastRefusal = failure;
-            backoff.busy(failures, failure.retryAfterMillis());
+            pace.busy(failures, failure.retryAfterMillis());
         } else if (code == ErrorCode.GAP) {
-            backoff.gap(failures);
+            pace.gap(failures);
         } else {
+            pace.leaderLost();
             router.finder.notLeader(from.node(), failure.leader(), context.now());
         }
     }
@@ -631,7 +650,7 @@ public final class SessionCore {
     }
 
     public boolean awaitsAnswer() {
-        return !inFlight.isEmpty() || (backoff.isOver() && (window.hasUnsent() || control.awaitsAnswer()));
+        return !inFlight.isEmpty() || (pace.mayRetry() && (window.hasUnsent() || control.awaitsAnswer()));
     }
 
     public boolean awaitsEvent() {
@@ -688,7 +707,7 @@ public final class SessionCore {
                 overdue.add(sent);
                 if (!sent.begun()) {
                     measure(sent.connection(), sent.first());
-                    backoff.unanswered();
+                    pace.unanswered();
                 }
             }
         }
@@ -725,9 +744,18 @@ public final class SessionCore {
         delivery.deliver(window.expire(now, refused, new Outcome.Unknown(context.errors.explain(unknown))));
     }
 
+    /** Whether the group works, and requests wait for other work. */
+    private boolean isOverloaded() {
+        boolean answers = pace.lastingNanos() > 0 && !inFlight.isEmpty() && !router.rollCall.isSilent();
+        return answers || pace.awaitsTurn() || router.rollCall.findsBacklog();
+    }
+
     /** Why the time has run out: a limit if a node has named one, else the given reason. */
     private Outcome.Refused refusal(ErrorCode otherwise, String message) {
         Answer.Failure busy = lastRefusal;
+        if (busy == null && isOverloaded()) {
+            return CommandWindow.OVERLOADED;
+        }
         if (busy == null) {
             return context.errors.busy()
                     ? new Outcome.Refused(ErrorCode.BUSY.name(), context.errors.explain("the connection was refused"))
@@ -748,10 +776,10 @@ public final class SessionCore {
         for (SentBundle sent : inFlight) {
             next = Math.min(next, sent.giveUpAt());
         }
-        if (!backoff.isOver() && (window.hasUnsent() || goBack || control.waiting())) {
-            next = Math.min(next, backoff.until());
+        if (!pace.mayRetry() && (window.hasUnsent() || goBack || control.waiting())) {
+            next = Math.min(next, pace.retryAt());
         }
-        long paced = pipeline.pacedAt(inFlight.size());
+        long paced = pace.nextBundleAt(inFlight.size());
         if (window.hasUnsent() && paced > context.now()) {
             next = Math.min(next, paced);
         }

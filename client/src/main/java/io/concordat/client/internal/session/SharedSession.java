@@ -37,9 +37,15 @@ public final class SharedSession {
 
     private final Queue<Call> forNextSession = new PriorityQueue<>(Comparator.comparingLong(Call::order));
     private long submitted;
-    private @Nullable SessionCore session;
+    private volatile @Nullable SessionCore session;
 
-    private record Call(long order, Bytes command, long deadline, CompletableFuture<Outcome> result, boolean moved) {}
+    private record Call(
+            long order,
+            Bytes command,
+            long deadline,
+            @Nullable Sequence sequence,
+            CompletableFuture<Outcome> result,
+            boolean moved) {}
 
     private record Receiver(Consumer<Bytes> events, Runnable lost) {}
 
@@ -49,7 +55,13 @@ public final class SharedSession {
         this.timeToLive = timeToLive;
     }
 
-    public CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
+    /** How many commands the session may have in flight. */
+    public int share() {
+        SessionCore current = session;
+        return current == null ? 1 : current.share();
+    }
+
+    public CompletableFuture<Outcome> submit(@Nullable Sequence sequence, Bytes command, Duration timeout) {
         Objects.requireNonNull(command, "command");
         long deadline = context.deadline(timeout);
         long order;
@@ -58,14 +70,14 @@ public final class SharedSession {
             order = ++submitted;
             current = forNextSession.isEmpty() ? current() : null;
             if (current == null) {
-                Call call = new Call(order, command, deadline, new CallFuture<>(), false);
+                Call call = new Call(order, command, deadline, sequence, new CallFuture<>(), false);
                 forNextSession.add(call);
                 return call.result;
             }
             undecided.incrementAndGet();
         }
-        CompletableFuture<Outcome> sent = current.submit(command, timeout);
-        Call call = new Call(order, command, deadline, new CallFuture<>(sent), false);
+        CompletableFuture<Outcome> sent = current.submitIn(sequence, command, timeout);
+        Call call = new Call(order, command, deadline, sequence, new CallFuture<>(sent), false);
         CompletableFuture<?> unused = sent.whenComplete((outcome, cancellation) -> decided(call, outcome));
         return call.result;
     }
@@ -77,7 +89,7 @@ public final class SharedSession {
                 && refused.code().equals(ErrorCode.SESSION_UNKNOWN.name());
         if (moves) {
             synchronized (this) {
-                forNextSession.add(new Call(call.order, call.command, call.deadline, call.result, true));
+                forNextSession.add(new Call(call.order, call.command, call.deadline, call.sequence, call.result, true));
             }
         }
         if (undecided.decrementAndGet() == 0) {
@@ -100,7 +112,7 @@ public final class SharedSession {
             if (!call.result.isDone()) {
                 undecided.incrementAndGet();
                 CompletableFuture<Outcome> sent =
-                        next.submit(call.command, Duration.ofNanos(call.deadline - context.now()));
+                        next.submitIn(call.sequence, call.command, Duration.ofNanos(call.deadline - context.now()));
                 CompletableFuture<?> unused = Futures.cancelling(sent, call.result);
                 unused = sent.whenCompleteAsync((outcome, cancellation) -> decided(call, outcome), this::outsideLock);
             }

@@ -93,6 +93,9 @@ final class QueryAnswers {
             return;
         }
         long began = clock.monotonicNanos();
+        if (query.refuseIfLate(frames, began)) {
+            return;
+        }
         Frame reply;
         try {
             Bytes answer = machine.query(query.query());
@@ -107,7 +110,9 @@ final class QueryAnswers {
         } catch (IllegalStateException e) {
             reply = noAnswer(query, ErrorCode.INTERNAL, String.valueOf(e.getMessage()));
         }
-        slowQueries.took(query, clock.monotonicNanos() - began);
+        long took = clock.monotonicNanos() - began;
+        slowQueries.took(query, took);
+        query.took(took);
         query.answer(reply);
     }
 

@@ -18,12 +18,14 @@ import io.concordat.transport.wire.ClientWire.Events;
 import io.concordat.transport.wire.ClientWire.QueryReply;
 import io.concordat.transport.wire.ClientWire.Replies;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The frames that one group sends to clients in one epoch. Thread-safe. */
 public final class ClientFrames {
     private final int group;
     private final long epoch;
     private volatile long refusingIn;
+    private volatile @Nullable SessionShares shares;
 
     public ClientFrames(int group, long epoch) {
         this.group = group;
@@ -36,9 +38,14 @@ public final class ClientFrames {
         refusingIn = next;
     }
 
+    /** From now on, each answer to a bundle names the share of its session. */
+    public void offer(SessionShares present) {
+        shares = present;
+    }
+
     /** {@code leader}: 0 while unknown. */
     public Frame replies(BundleResult result, long index, int leader) {
-        Replies.Builder header = header(result.session(), result.kind())
+        Replies.Builder header = header(result.session(), result.kind(), result.count())
                 .setFirstNumber(result.firstNumber())
                 .setCount(result.count())
                 .setLeader(leader)
@@ -49,6 +56,11 @@ public final class ClientFrames {
             header.setError(error.name()).setMessage(result.message());
         }
         return Frame.of(Frame.Kind.REPLIES, group, bytes(header.build()), result.results());
+    }
+
+    private Replies.Builder header(Bytes session, Bundle.Kind kind, int commands) {
+        SessionShares present = shares;
+        return present == null ? header(session, kind) : header(session, kind).setShare(present.after(commands));
     }
 
     private static Replies.Builder header(Bytes session, Bundle.Kind kind) {
@@ -69,7 +81,7 @@ public final class ClientFrames {
     }
 
     public Frame refused(Bundle bundle, Refusal why) {
-        Replies header = header(bundle.session(), bundle.kind())
+        Replies header = header(bundle.session(), bundle.kind(), bundle.count())
                 .setFirstNumber(bundle.firstNumber())
                 .setCount(bundle.count())
                 .setError(why.error().name())

@@ -180,7 +180,8 @@ public final class Admission {
         if (saved && (bundle.kind() == Bundle.Kind.COMMANDS || bundle.kind() == Bundle.Kind.OPEN)) {
             saved = false;
         }
-        long deadline = deadline(header.getTimeoutMillis());
+        // Where every member takes bundles, another one may propose a dropped bundle: then none is dropped.
+        long deadline = context.everyMember() ? Arrival.NEVER : deadline(header.getTimeoutMillis());
         if (!connection.share.pending.take(bundle.encoded().length())) {
             // It is refused in its turn, so that replies keep their order, but its payload is dropped at once.
             Bundle claim = bundle.withoutPayload();
@@ -197,11 +198,11 @@ public final class Admission {
         connection.lane.submit(size, client, () -> check(connection, arrival));
     }
 
-    /** Where every member takes bundles, another one may propose a dropped bundle: then none is dropped. */
+    /** A request may wait for half of its time. It needs the other half for its execution and the answer. */
     private long deadline(int timeoutMillis) {
-        return timeoutMillis == 0 || context.everyMember()
+        return timeoutMillis == 0
                 ? Arrival.NEVER
-                : clock.monotonicNanos() + Integer.toUnsignedLong(timeoutMillis) * 1_000_000;
+                : clock.monotonicNanos() + Integer.toUnsignedLong(timeoutMillis) * 1_000_000 / 2;
     }
 
     private ClientFrames.Refusal notLeader(Effect.RoleChanged now) {
@@ -242,7 +243,7 @@ public final class Admission {
         return context.setup().signing() || context.setup().facts().tls();
     }
 
-    /** In the verification lane. A bundle whose client no longer waits is refused in its turn without a check. */
+    /** In the verification lane. A bundle that has waited too long is refused in its turn without a check. */
     private void check(Connection connection, Arrival arrival) {
         Bundle bundle = arrival.bundle();
         if (arrival.expired(clock.monotonicNanos())) {

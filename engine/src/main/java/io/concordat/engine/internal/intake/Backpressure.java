@@ -10,16 +10,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Bounds what a group holds for clients. A refused client gets a time for its retry: when half of the bytes that are
- * pending now will be answered, at the recent rate. {@link #answered} and {@link #tick} are confined to the loop; the
- * rest is thread-safe.
+ * Bounds what a group holds for clients. Memory is bounded here, and time by the {@link WorkWindow}. {@link #answered}
+ * and the window are confined to the loop; the rest is thread-safe.
  */
 public final class Backpressure {
-    private static final long WINDOW_NANOS = 100_000_000;
+
     private static final long SHORTEST_MILLIS = 5;
     private static final long LONGEST_MILLIS = 1_000;
     /** Few, because each request for a proof reads the log. */
     private static final int OPEN_PROOFS = 64;
+
+    /** The time of a query is an average over about so many. So many may always wait. */
+    private static final int FEW_READS = 32;
+
+    final WorkWindow window = new WorkWindow();
 
     private final Budget pending;
     private final Budget receiving;
@@ -27,10 +31,11 @@ public final class Backpressure {
     private final Budget proofs = new Budget(OPEN_PROOFS);
     private final Map<Bytes, ClientShare> shares = new LinkedHashMap<>(); // under itself
     private final GroupCounters counters;
+    private final int mostReads;
+    /** Confined to the applying loop. */
+    private long queryNanos;
 
-    private long answered;
-    private long windowBegan;
-    private double bytesPerMilli;
+    /** Half of what the last request took. By then, half of the pending ones should be answered. */
     private volatile int retryMillis = (int) (LONGEST_MILLIS / 10);
 
     /** What the connections of one client key may hold together. */
@@ -45,9 +50,12 @@ public final class Backpressure {
         /** Requests for proofs that are not yet answered. */
         final Budget proofs;
 
+        final Backpressure whole;
+
         private int connections;
 
         private ClientShare(Backpressure of) {
+            whole = of;
             pending = of.pending.part();
             receiving = of.receiving.part();
             reads = of.reads.part();
@@ -65,6 +73,7 @@ public final class Backpressure {
 
     public Backpressure(Limits limits, Budget pending, GroupCounters counters) {
         this.counters = counters;
+        this.mostReads = limits.pendingReads();
         this.pending = pending;
         this.receiving = new Budget(limits.receivingBytes());
         this.reads = new Budget(limits.pendingReads());
@@ -97,23 +106,19 @@ public final class Backpressure {
     }
 
     /** {@code nanos}: from admission to execution. */
-    void answered(long bytes, long nanos) {
-        answered += bytes;
+    void answered(long now, long nanos) {
+        window.answered(now, nanos);
+        retryMillis = (int) Math.max(SHORTEST_MILLIS, Math.min(LONGEST_MILLIS, nanos / 2_000_000));
         counters.requests.increment();
         counters.requestNanos.add(nanos);
         counters.requestTimes.accept(nanos);
     }
 
-    void tick(long now) {
-        if (now - windowBegan < WINDOW_NANOS) {
-            return;
-        }
-        double seen = answered * 1e6 / (now - windowBegan);
-        bytesPerMilli = (bytesPerMilli + seen) / 2;
-        answered = 0;
-        windowBegan = now;
-        double wait = bytesPerMilli < 1 ? LONGEST_MILLIS : pending.taken() / 2.0 / bytesPerMilli;
-        retryMillis = (int) Math.max(SHORTEST_MILLIS, Math.min(LONGEST_MILLIS, wait));
+    /** On the applying loop. Commands wait there behind the admitted queries, so these are bounded by time too. */
+    void queried(long nanos) {
+        queryNanos += (nanos - queryNanos) / FEW_READS;
+        reads.resize(
+                Math.min(mostReads, Math.max(FEW_READS, WorkWindow.COMMANDS_HORIZON_NANOS / Math.max(1, queryNanos))));
     }
 
     /** Counts and describes a request for which there is no room. */
@@ -122,14 +127,14 @@ public final class Backpressure {
         return new ClientFrames.Refusal(ErrorCode.BUSY, why, 0, true, retryMillis);
     }
 
-    /** Counts and describes requests whose clients no longer wait for an answer. */
+    /** Counts and describes requests that could no longer be answered in time. */
     ClientFrames.Refusal late(int requests) {
         counters.expired.add(requests);
         return new ClientFrames.Refusal(
-                ErrorCode.BUSY, "its client no longer waits for the answer", 0, true, retryMillis);
+                ErrorCode.BUSY, "the group is overloaded, and could not have answered in time", 0, true, retryMillis);
     }
 
-    /** {@code late}: the client of the request no longer waits. */
+    /** {@code late}: the request has waited too long. */
     ClientFrames.Refusal noRoom(boolean late) {
         return late ? late(1) : busy("too many bytes of requests are pending in this group");
     }

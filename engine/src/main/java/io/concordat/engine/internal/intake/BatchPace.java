@@ -10,7 +10,7 @@ package io.concordat.engine.internal.intake;
  * until {@link #ENOUGH_BUNDLES} wait.
  *
  * <p>On a slow link the next batch follows after {@link #LONGEST_WAIT_NANOS}. More batches would only lengthen a queue,
- * so it follows no sooner than the {@link QueueingDelay}. Confined to the loop.
+ * so it follows no sooner than {@link WorkWindow#queuedNanos}. Confined to the loop.
  */
 public final class BatchPace {
     public static final long LONGEST_WAIT_NANOS = 20_000_000;

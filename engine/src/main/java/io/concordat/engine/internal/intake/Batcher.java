@@ -16,6 +16,7 @@ import io.concordat.transport.Transport.ClientConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * that does not lead notifies its protocol that a client waits.
  *
  * <p>Batches grow with the load: while {@link #UNSYNCED} proposals are not yet synced, or {@link BatchPace} holds
- * the next one back, only a full batch follows. On thin links, {@link LinkWindow} bounds both.
+ * the next one back, only a full batch follows. The {@link WorkWindow} bounds both.
  */
 public final class Batcher {
     /** However long decisions wait in queues, commands are held back no longer than this. */
@@ -45,12 +46,11 @@ public final class Batcher {
     private final DurableProgress progress;
     private final ReplicaLoop replica;
     private final int batchBytes;
-    private final FairQueue queue = new FairQueue();
+    private final FairQueue queue;
     private final Map<Long, List<Entry>> proposed = new TreeMap<>();
     private final DeadlineWatch deadlines = new DeadlineWatch();
     private final BatchPace pace = new BatchPace();
-    private final QueueingDelay queueing = new QueueingDelay();
-    private final LinkWindow window = new LinkWindow();
+    private final WorkWindow window;
     private Loop.@Nullable Timer wakeUp;
     private long wakesAt;
     private long lastProposal;
@@ -69,6 +69,8 @@ public final class Batcher {
         this.pending = pending;
         this.progress = progress;
         this.replica = replica;
+        this.window = pending.backpressure.window;
+        this.queue = new FairQueue(window);
         this.batchBytes = context.limits().batchBytes();
     }
 
@@ -86,9 +88,7 @@ public final class Batcher {
             pending.refuse(List.of(entry), notLeader());
         } else if (lacksSpace() || (refusesWrites && isWrite(entry.bundle()))) {
             pending.refuse(List.of(entry), NO_SPACE);
-        } else if (!context.everyMember() && window.refuses(now, queue.bytes(), entry.size())) {
-            // Where every member takes bundles, a refusal would only make the client send this one to all others.
-            pending.busy(entry, "the links between the members carry no more");
+
         } else {
             add(entry);
         }
@@ -114,6 +114,7 @@ public final class Batcher {
 
     /** Proposes what waits, as far as there is room. */
     public void next(long now) {
+        pending.divideCapacity();
         if (leads()) {
             propose(now);
         } else if (context.everyMember() && deadlines.changed(protocol.proposableTime(now))) {
@@ -125,10 +126,9 @@ public final class Batcher {
         boolean due = deadlines.due(protocol.proposableTime(lastStep));
         // Neither a bundle nor the end of a wait steps the protocol, so that time may be a whole tick old.
         long now = context.clock().monotonicNanos();
-        queueing.decided(now, progress.handed().index());
-        window.decided(now, progress.handed().index());
+
         while (leads() && intake.taken() && protocol.proposable()) {
-            boolean full = queue.bytes() >= window.batchBytes(batchBytes);
+            boolean full = queue.bytes() >= window.fullBatch(batchBytes).bytes();
             boolean room = full
                     ? progress.unsyncedProposals() < MAX_UNSYNCED
                     : progress.unsyncedProposals() < UNSYNCED
@@ -139,7 +139,7 @@ public final class Batcher {
                 return;
             }
             long id = ++lastProposal;
-            long queued = Math.min(queueing.nanos(), LONGEST_WAIT_NANOS);
+            long queued = Math.min(window.queuedNanos(), LONGEST_WAIT_NANOS);
             pace.proposed(now, batch.size(), hasSeveralSessions(batch), queued);
             wakeAfter(now, 0);
             if (!batch.isEmpty()) {
@@ -181,14 +181,14 @@ public final class Batcher {
 
     private List<Entry> nextBatch() {
         List<Entry> batch = new ArrayList<>();
-        int bytes = 0;
-        int most = window.batchBytes(batchBytes);
+        Work taken = Work.NONE;
+        Work most = window.fullBatch(batchBytes);
         Entry entry = queue.peek();
-        while (entry != null && (batch.isEmpty() || bytes + entry.size() <= most)) {
+        while (entry != null && (batch.isEmpty() || taken.plus(entry.work()).fits(most))) {
             queue.take();
             if (!entry.answered()) {
                 batch.add(entry);
-                bytes += entry.size();
+                taken = taken.plus(entry.work());
             }
             entry = queue.peek();
         }
@@ -229,15 +229,25 @@ public final class Batcher {
     }
 
     public void accepted(Effect.Accepted accepted) {
-        List<Entry> batch = proposed.remove(accepted.proposalId());
-        if (batch != null && window.applies()) {
-            window.accepted(
-                    accepted.index(), batch.stream().mapToLong(Entry::size).sum());
+        Work work = Work.NONE;
+        for (Entry entry : Objects.requireNonNullElse(proposed.remove(accepted.proposalId()), List.<Entry>of())) {
+            work = work.plus(entry.work());
+        }
+        // A group of one may have decided it within the same step.
+        if (accepted.index() > progress.handed().index()) {
+            window.proposed(replica.now(), accepted.index(), work);
         }
         lastAccepted = accepted.index();
         pace.accepted(accepted.index());
-        queueing.accepted(replica.now(), accepted.index());
+
         deadlines.accepted(accepted.proposalId(), accepted.index());
+    }
+
+    /** These entries go to the state machine. Within a step. */
+    public void decided(List<LogEntry> entries) {
+        for (LogEntry entry : entries) {
+            window.decided(replica.now(), entry.index(), Work.of(entry.batch().bundles()));
+        }
     }
 
     /** Nothing of the proposal entered the log. Within a step. */
@@ -258,7 +268,7 @@ public final class Batcher {
     public void roleChanged(Effect.RoleChanged before) {
         Effect.RoleChanged now = replica.role();
         pace.leaderChanged();
-        queueing.leaderChanged();
+
         window.leaderChanged();
         if (context.everyMember()) {
             passOn();
@@ -298,10 +308,10 @@ public final class Batcher {
         }
     }
 
-    /** Refuses bundles whose clients no longer wait. {@code thinQuorum}: every quorum has a frame in transit. */
+    /** Refuses bundles that have waited too long. {@code thinQuorum}: every quorum has a frame in transit. */
     public void tick(long now, boolean thinQuorum) {
         window.tick(now, thinQuorum);
-        pending.tick(now, queue.expire(now));
+        pending.refuseLate(queue.expire(now));
     }
 
     /** Everything up to {@code index} is executed and answered; {@code entries} are the newest part of it. */
@@ -315,6 +325,7 @@ public final class Batcher {
                 }
             }
         }
+        window.executed(now, index);
         deadlines.applied(index, nextDeadline);
     }
 

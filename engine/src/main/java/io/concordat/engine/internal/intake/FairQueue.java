@@ -18,9 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bundles that wait for a batch. Client keys take turns, and so do the sessions of a key; within a session bundles keep
- * their order. Confined to the loop.
+ * their order. A turn is measured in bytes, or in time of the state machine if that is more. Confined to the loop.
  */
 final class FairQueue {
+    /** A turn of the state machine lasts about 30 ms. */
+    private static final long NANOS_PER_BYTE = 1_000;
+
+    private final WorkWindow window;
     private final DeficitRoundRobin<KeyFlow> keys = new DeficitRoundRobin<>(KeyFlow::new);
     private int size;
     private long bytes;
@@ -45,6 +49,16 @@ final class FairQueue {
         }
     }
 
+    FairQueue(WorkWindow window) {
+        this.window = window;
+    }
+
+    /** One command is one turn at most, so that it still counts as a small request. */
+    private long weight(Entry entry) {
+        long each = Math.min(DeficitRoundRobin.QUANTUM, window.commandNanos() / NANOS_PER_BYTE);
+        return Math.max(entry.work().bytes(), each * entry.work().commands());
+    }
+
     void add(Entry entry) {
         Bundle bundle = entry.bundle();
         KeyFlow key = keys.flow(bundle.clientKey());
@@ -52,10 +66,10 @@ final class FairQueue {
         session.entries.addLast(entry);
         key.size++;
         size++;
-        bytes += entry.size();
+        bytes += entry.work().bytes();
         earliestDeadline = Math.min(earliestDeadline, entry.deadline());
-        key.sessions.waits(session, entry.size());
-        keys.waits(key, entry.size());
+        key.sessions.waits(session, weight(entry));
+        keys.waits(key, weight(entry));
     }
 
     int size() {
@@ -81,9 +95,9 @@ final class FairQueue {
         Entry entry = session.entries.removeFirst();
         key.size--;
         size--;
-        bytes -= entry.size();
-        session.credit -= entry.size();
-        key.credit -= entry.size();
+        bytes -= entry.work().bytes();
+        session.credit -= weight(entry);
+        key.credit -= weight(entry);
         if (size == 0) {
             // No turn is owed to anyone, and flows of the past must not accumulate.
             clearLines();
@@ -92,7 +106,7 @@ final class FairQueue {
     }
 
     /**
-     * Removes bundles whose clients no longer wait, and later commands of the same sessions, which would meet a gap.
+     * Removes bundles that have waited too long, and later commands of the same sessions, which would meet a gap.
      */
     List<Entry> expire(long now) {
         if (!Arrival.isOver(earliestDeadline, now)) {
@@ -109,7 +123,7 @@ final class FairQueue {
         }
         for (Entry entry : expired) {
             size--;
-            bytes -= entry.size();
+            bytes -= entry.work().bytes();
         }
         return expired;
     }
@@ -152,10 +166,14 @@ final class FairQueue {
         /** What a flow may take before others have their turn. */
         private static final int QUANTUM = 32 << 10;
 
+        /** What new flows may take together before an old one has its turn. A stream of them would starve it. */
+        private static final int FRESH_CREDIT = 8 * QUANTUM;
+
         private final Supplier<L> create;
         private final Map<Bytes, L> flows = new LinkedHashMap<>();
         private final Deque<L> fresh = new ArrayDeque<>();
         private final Deque<L> waiting = new ArrayDeque<>();
+        private long takenByFresh;
 
         /** What may have a turn. What is taken from it is subtracted from its {@code credit}. */
         abstract static class Flow {
@@ -188,7 +206,7 @@ final class FairQueue {
         }
 
         /** {@code flow} has so many more bytes to take. If they exceed its quantum, it does not go first. */
-        void waits(L flow, int bytes) {
+        void waits(L flow, long bytes) {
             if (!flow.listed) {
                 flow.listed = true;
                 flow.credit = QUANTUM;
@@ -200,34 +218,25 @@ final class FairQueue {
         @Nullable
         L next() {
             while (true) {
-                Deque<L> first = fresh.isEmpty() ? waiting : fresh;
+                Deque<L> first =
+                        fresh.isEmpty() || (takenByFresh >= FRESH_CREDIT && !waiting.isEmpty()) ? waiting : fresh;
                 L flow = first.peekFirst();
                 if (flow == null) {
                     return null;
                 }
-                if (flow.isEmpty()) {
-                    first.removeFirst();
-                    leave(flow, first == fresh);
-                } else if (flow.credit <= 0) {
-                    first.removeFirst();
-                    flow.credit += QUANTUM;
-                    waiting.addLast(flow);
-                } else {
+                if (!flow.isEmpty() && flow.credit > 0) {
                     return flow;
                 }
-            }
-        }
-
-        /**
-         * A new flow that is empty stays for one round, so that it does not count as new again before others had a
-         * turn.
-         */
-        private void leave(L flow, boolean fromFresh) {
-            if (fromFresh && !waiting.isEmpty()) {
-                waiting.addLast(flow);
-            } else {
-                flow.listed = false;
-                flows.remove(flow.id);
+                first.removeFirst();
+                if (flow.credit < QUANTUM) {
+                    takenByFresh = first == fresh ? takenByFresh + QUANTUM - flow.credit : 0;
+                    // It stays even if it is empty, so that it does not count as new before the others had a turn.
+                    flow.credit = Math.min(QUANTUM, flow.credit + QUANTUM);
+                    waiting.addLast(flow);
+                } else {
+                    flow.listed = false;
+                    flows.remove(flow.id);
+                }
             }
         }
 
@@ -235,6 +244,7 @@ final class FairQueue {
             flows.clear();
             fresh.clear();
             waiting.clear();
+            takenByFresh = 0;
         }
     }
 }

@@ -4,6 +4,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.context.SessionShares;
 import io.concordat.runtime.Budget;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.ArrayDeque;
@@ -24,15 +25,15 @@ public final class PendingBundles {
     private final ClientFrames frames;
     private final Limits limits;
     private final Routes routes;
-    private final Backpressure backpressure;
+    final Backpressure backpressure;
     private final Map<SessionKey, Waiting> sessions = new LinkedHashMap<>();
     /** The first refused command of a session: until it is sent again, later ones would only meet a gap. */
     private final Map<SessionKey, Long> refusedFrom = new LinkedHashMap<>();
 
+    private Work pending = Work.NONE;
+
     /** One admitted bundle. {@code asked} is the connection that sent it last. */
     static final class Entry {
-        /** Bytes of the length field in a batch. */
-        private static final int OVERHEAD = 4;
 
         private final Bundle bundle;
         private final Budget held;
@@ -54,8 +55,8 @@ public final class PendingBundles {
             return bundle;
         }
 
-        int size() {
-            return bundle.encoded().length() + OVERHEAD;
+        Work work() {
+            return Work.of(bundle);
         }
 
         /** Whether it was executed while it waited in the queue, because a backup had forwarded it. */
@@ -121,6 +122,7 @@ public final class PendingBundles {
         Entry entry = new Entry(arrival, held, now);
         Waiting line = waiting != null ? waiting : sessions.computeIfAbsent(key.compact(), k -> new Waiting());
         line.entries.addLast(entry);
+        pending = pending.plus(entry.work());
         line.bytes += bundle.encoded().length();
         return entry;
     }
@@ -225,13 +227,14 @@ public final class PendingBundles {
         if (bundle.kind().asks() || bundle.kind() == Bundle.Kind.CLOSE) {
             routes.remove(key, entry.asked);
         }
-        backpressure.answered(entry.bundle.encoded().length(), now - entry.admitted);
+        backpressure.answered(now, now - entry.admitted);
         return null;
     }
 
     private void remove(SessionKey key, Waiting waiting, Entry entry) {
         long size = entry.bundle.encoded().length();
         waiting.bytes -= size;
+        pending = pending.minus(entry.work());
         entry.held.giveBack(size);
         if (waiting.entries.isEmpty()) {
             sessions.remove(key);
@@ -253,12 +256,8 @@ public final class PendingBundles {
         }
     }
 
-    /**
-     * Refuses {@code entries}, which waited longer than their clients do. Later commands of their sessions must be sent
-     * again after them.
-     */
-    void tick(long now, List<Entry> entries) {
-        backpressure.tick(now);
+    /** Refuses bundles that have waited too long. Later commands of their sessions must be sent again after them. */
+    void refuseLate(List<Entry> entries) {
         if (!entries.isEmpty()) {
             ClientFrames.Refusal late = backpressure.late(entries.size());
             entries.forEach(entry -> refuseFrom(SessionKey.of(entry.bundle), entry.bundle));
@@ -266,10 +265,10 @@ public final class PendingBundles {
         }
     }
 
-    /** Refuses a bundle that was just admitted. Later commands of its session must be sent again after it. */
-    void busy(Entry entry, String why) {
-        refuseFrom(SessionKey.of(entry.bundle), entry.bundle);
-        refuse(List.of(entry), backpressure.busy(why));
+    /** Brings the shares that answers name up to date. */
+    void divideCapacity() {
+        frames.offer(new SessionShares(
+                backpressure.window.capacity(pending), pending.commands(), sessions.size(), routes.bySession.size()));
     }
 
     /** Everything that waits, by session in the order it came. */
@@ -465,7 +464,7 @@ public final class PendingBundles {
      *
      * @param bundle checked, or without its payload and unchecked when {@code held} is null
      * @param held the budget that holds its bytes; null when there was no room and it must be refused in its turn
-     * @param deadline by the node's monotonic clock; later the client no longer waits
+     * @param deadline by the node's monotonic clock; later it is not begun any more
      */
     public record Arrival(ClientConnection from, Bundle bundle, @Nullable Budget held, long deadline, Runnable taken) {
         /** For a client that has not named its timeout. */

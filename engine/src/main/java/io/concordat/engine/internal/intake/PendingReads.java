@@ -42,6 +42,19 @@ public final class PendingReads {
             return Arrival.isOver(deadline, now);
         }
 
+        /** Returns whether the query has waited too long, and is answered now. */
+        public boolean refuseIfLate(ClientFrames frames, long now) {
+            if (expired(now)) {
+                answer(frames.noAnswer(id, share.whole.late(1)));
+            }
+            return expired(now);
+        }
+
+        /** The state machine has needed so long for it. On the applying loop. */
+        public void took(long nanos) {
+            share.whole.queried(nanos);
+        }
+
         /** Sends the reply and returns what admission took from the client's share. Any thread. */
         public void answer(Frame reply) {
             share.reads.giveBack(1);

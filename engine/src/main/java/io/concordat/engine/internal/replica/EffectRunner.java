@@ -120,6 +120,7 @@ final class EffectRunner implements Effect.Visitor {
     public void on(Effect.Apply effect) {
         ticker.busy(replica.now());
         progress.applying(effect.entries());
+        batcher.decided(effect.entries());
         gate.apply(effect.entries());
     }
 

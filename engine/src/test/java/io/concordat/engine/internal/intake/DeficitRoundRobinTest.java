@@ -87,6 +87,19 @@ class DeficitRoundRobinTest {
     }
 
     @Test
+    void aStreamOfNewLinesStarvesNoOldOne() {
+        waits("old", 10 << 20);
+        serve(32 << 10);
+        served.clear();
+        for (int i = 0; i < 100; i++) {
+            waits("new " + i, 32 << 10);
+            serve(32 << 10);
+        }
+
+        assertThat(served.get("old")).isGreaterThanOrEqualTo(10 * (32 << 10));
+    }
+
+    @Test
     void emptyLinesAreRemoved() {
         waits("a", 100);
         waits("b", 100);

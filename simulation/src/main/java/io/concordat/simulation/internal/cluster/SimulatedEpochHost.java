@@ -139,12 +139,11 @@ final class SimulatedEpochHost implements EpochHost {
                 group.id(),
                 group.name(),
                 () -> new ObservedMachine(
-                                node.machines(group.id()),
-                                group.id() == SimulatedWorld.GROUP ? world.newServices(configuration, build) : null,
-                                build,
-                                configuration.epoch(),
-                                node.monitor(group.id()))
-                        .chargedTo(incarnation.cpu()),
+                        node.machines(group.id()),
+                        group.id() == SimulatedWorld.GROUP ? world.newServices(configuration, build) : null,
+                        build,
+                        configuration.epoch(),
+                        node.monitor(group.id())),
                 world.plan.listeners
                         ? feeds.computeIfAbsent(
                                 group.id(), id -> node.monitor(id).changes.newFeed(incarnation))

@@ -21,11 +21,13 @@ import io.concordat.protocol.ProtocolStart;
 import io.concordat.simulation.internal.cpu.BilledProcess;
 import io.concordat.simulation.internal.cpu.Costs;
 import io.concordat.simulation.internal.cpu.MachineCpu;
+import io.concordat.simulation.internal.cpu.MachineTime;
 import io.concordat.simulation.internal.disk.OpenDisk;
 import io.concordat.simulation.internal.disk.SimulatedDisk;
 import io.concordat.simulation.internal.invariants.DiskImage;
 import io.concordat.simulation.internal.monitor.ReplicaMonitor;
 import io.concordat.simulation.internal.time.Incarnation;
+import io.concordat.simulation.internal.time.ProcessCpu;
 import io.concordat.simulation.internal.time.ProcessCpu.Work;
 import io.concordat.simulation.internal.time.SimulatedRuntime;
 import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
@@ -34,6 +36,7 @@ import io.concordat.simulation.internal.world.ByzantineCounts;
 import io.concordat.simulation.internal.world.Configurations;
 import io.concordat.simulation.internal.world.FaultCounts;
 import io.concordat.simulation.internal.world.SimulatedWorld;
+import io.concordat.transport.Transport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +71,7 @@ public final class SimulatedNode {
     private Incarnation incarnation;
     private @Nullable SimulatedEpochHost epochs;
     private @Nullable ReplicaHost host;
+    private @Nullable SimulatedRuntime runtime;
     private @Nullable Runnable ifStoreIsNewer;
     private boolean mayFail;
     private boolean destroyed;
@@ -266,7 +270,15 @@ public final class SimulatedNode {
         return new ProtocolFactory.Forwarding(factory) {
             @Override
             public Protocol start(ProtocolStart start) {
-                return monitor(start.context().group()).observe(start, factory.start(start));
+                int group = start.context().group();
+                Protocol observed = monitor(group).observe(start, factory.start(start));
+                if (cpu().filter(own -> own.costs().commandNanos() > 0).isEmpty()) {
+                    return observed;
+                }
+                String loop =
+                        "apply-" + configuration.group(group).orElseThrow().name();
+                SimulatedRuntime threads = Objects.requireNonNull(runtime);
+                return new MachineTime(observed, commands -> threads.occupy(loop, ProcessCpu.Work.COMMAND, commands));
             }
         };
     }
@@ -363,10 +375,12 @@ public final class SimulatedNode {
     }
 
     private SimulatedEpochHost.Lasting lasting(Incarnation next, OpenDisk open) {
+        Transport transport = world.network.transport(number, next);
+        runtime = new SimulatedRuntime(world.time, next, clock, world.random.split());
         return new SimulatedEpochHost.Lasting(
                 open,
-                world.network.transport(number, next),
-                new SimulatedRuntime(world.time, next, clock, world.random.split()),
+                transport,
+                runtime,
                 byzantine ? world.plan.signatures.verifier() : new CountingVerifier(),
                 new Facts(next));
     }

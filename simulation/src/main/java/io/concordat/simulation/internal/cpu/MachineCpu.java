@@ -30,7 +30,7 @@ public final class MachineCpu {
         return own.idleNanos();
     }
 
-    Costs costs() {
+    public Costs costs() {
         return costs;
     }
 

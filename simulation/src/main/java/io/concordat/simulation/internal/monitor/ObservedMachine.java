@@ -15,8 +15,6 @@ import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPo
 import io.concordat.simulation.internal.invariants.Invariants;
 import io.concordat.simulation.internal.machines.IntendedFailure;
 import io.concordat.simulation.internal.machines.RegisterMachine;
-import io.concordat.simulation.internal.time.ProcessCpu;
-import io.concordat.simulation.internal.time.ProcessCpu.Work;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -50,7 +48,6 @@ public final class ObservedMachine implements StateMachine {
     private final long epoch;
     private @Nullable KeyedState counters;
     private Bytes lastCommand = Bytes.EMPTY;
-    private ProcessCpu cpu = ProcessCpu.FREE;
 
     /**
      * @param build above 0 it has other services or, without services, counts its calls in the state
@@ -67,11 +64,6 @@ public final class ObservedMachine implements StateMachine {
         this.invariants = monitor.invariants();
         this.node = monitor.node();
         this.reports = new CallReports(invariants);
-    }
-
-    public ObservedMachine chargedTo(ProcessCpu own) {
-        cpu = own;
-        return this;
     }
 
     @Override
@@ -147,7 +139,7 @@ public final class ObservedMachine implements StateMachine {
         long index = command.index();
         long id = PaddedCommands.id(command.bytes());
         Bytes inner = PaddedCommands.command(command.bytes());
-        cpu.charge(Work.COMMAND, 1);
+
         enter(command.clusterNanos());
         CommandPosition position = reports.executes(command);
         lastCommand = command.bytes();

@@ -5,7 +5,10 @@ import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Timer;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -19,6 +22,7 @@ public final class SimulatedRuntime implements HostRuntime {
     private final NodeClock clock;
     private final RandomSource random;
     private final RandomSource jitter;
+    private final Map<String, Loop> loops = new TreeMap<>();
 
     public SimulatedRuntime(VirtualTime time, Incarnation incarnation, NodeClock clock, RandomSource random) {
         this.time = time;
@@ -55,7 +59,15 @@ public final class SimulatedRuntime implements HostRuntime {
 
     @Override
     public Loop newLoop(String name) {
-        return new SimulatedLoop();
+        Loop loop = new SimulatedLoop();
+        loops.put(name, loop);
+        return loop;
+    }
+
+    /** Keeps the newest loop of this name busy, before the tasks that it gets from now on. */
+    public void occupy(String name, ProcessCpu.Work work, long amount) {
+        Objects.requireNonNull(loops.get(name), name)
+                .execute(() -> incarnation.cpu().charge(work, amount));
     }
 
     @Override

@@ -1,0 +1,171 @@
+package io.concordat.client.internal.session;
+
+import io.concordat.client.ClientSetup;
+import io.concordat.client.internal.link.Backoff;
+import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.SentBundle;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * When a session may send, and how many commands. A command that was sent must be executed before all later ones, even
+ * after its caller has given up. So a session keeps only its <em>share</em> in flight: what the members expect to
+ * execute for it in about a second. Confined to the loop, except {@link #share}.
+ *
+ * <p>Two bundles in flight keep a nearby cluster busy and let batches grow. Far from the cluster, a command would wait
+ * a whole agreement behind these two, so further bundles follow at a steady pace.
+ */
+final class SessionPace {
+
+    private static final int NEAR = 2;
+    private static final int FAR = 8;
+    private static final long PACE_NANOS = 200_000_000;
+    /** Fewer slow answers may come from an election. */
+    private static final int SAMPLES = 3;
+    /** A turn in a crowd takes long, and a copy would not shorten it. */
+    private static final int ATTEMPTS_IN_CROWD = 5;
+
+    private final ClientContext context;
+    private final ClientSetup.Timeouts timeouts;
+    private final Backoff backoff;
+    /** By member, the newest last. */
+    private final Map<Integer, Integer> offers = new LinkedHashMap<>();
+
+    private volatile int share = Integer.MAX_VALUE;
+    private long fastestNanos = Long.MAX_VALUE;
+    private int answers;
+    private long lastSent;
+    private long roundEndedAt = Long.MIN_VALUE;
+    private long roundNanos;
+    private long lastingNanos;
+    private boolean served;
+    private long pauseNanos;
+    private long turnAt = Long.MIN_VALUE;
+    private long retryAt = Long.MIN_VALUE;
+
+    SessionPace(ClientContext context) {
+        this.context = context;
+        this.timeouts = context.setup.timeouts();
+        this.backoff = new Backoff(timeouts.firstBackoff(), context.random);
+    }
+
+    /** The median of the last 2f+1 members counts, so that neither a Byzantine nor a slow one sets the pace. */
+    void offered(int member, int commands) {
+        int equal =
+                context.setup.replies().matchingReplies(context.setup.nodes().size());
+        if (equal == 1) {
+            share = commands;
+            return;
+        }
+        offers.remove(member);
+        offers.put(member, commands);
+        while (offers.size() >= 2 * equal) {
+            offers.remove(offers.keySet().iterator().next());
+        }
+        // Until so many have answered, too little is the lesser harm.
+        share = offers.values().stream().sorted().toList().get((offers.size() - 1) / 2);
+    }
+
+    /** How many commands may be in flight. Any thread. */
+    int share() {
+        return Math.max(1, share);
+    }
+
+    /** Whether the group has more active sessions than it has room for commands. */
+    private boolean inCrowd() {
+        return share == 0;
+    }
+
+    /** How many commands a bundle may take now; 0 if none may be sent. */
+    int room(List<SentBundle> inFlight) {
+        int free = share();
+        for (SentBundle sent : inFlight) {
+            free -= sent.count();
+        }
+        return context.now() < nextBundleAt(inFlight.size()) ? 0 : Math.max(0, Math.min(free, share() - share() / 2));
+    }
+
+    /** {@link Long#MAX_VALUE} if only an answer makes room. */
+    long nextBundleAt(int inFlight) {
+        if (inFlight < NEAR) {
+            return turnAt;
+        }
+        boolean far = answers == SAMPLES && fastestNanos > PACE_NANOS;
+        return far && inFlight < FAR ? lastSent + PACE_NANOS : Long.MAX_VALUE;
+    }
+
+    long attemptNanos() {
+        return timeouts.attempt() * (inCrowd() ? ATTEMPTS_IN_CROWD : 1);
+    }
+
+    void sent() {
+        lastSent = context.now();
+    }
+
+    /** The bundle that first left at {@code sentAt} has results. Its callers wait for {@code timeoutNanos}. */
+    void answered(long sentAt, long timeoutNanos) {
+        fastestNanos = Math.min(fastestNanos, context.now() - sentAt);
+        answers = Math.min(SAMPLES, answers + 1);
+        waited(sentAt);
+        // In a crowd even one command of each session is too much. Only pauses can move that wait into the clients.
+        long excess = roundNanos - timeoutNanos / 2;
+        pauseNanos = inCrowd() && lastingNanos > PACE_NANOS
+                ? Math.max(0, Math.min(2 * timeoutNanos, pauseNanos + excess))
+                : 0;
+        if (pauseNanos > 0) {
+            turnAt = context.now() + pauseNanos / 2 + context.random.nextLong(pauseNanos);
+        }
+    }
+
+    /** A stall delays all bundles in flight alike, so only one of each round trip is timed. */
+    void waited(long sentAt) {
+        served = true;
+        if (sentAt >= roundEndedAt) {
+            roundEndedAt = context.now();
+            lastingNanos = Math.min(roundNanos, roundEndedAt - sentAt);
+            roundNanos = roundEndedAt - sentAt;
+        }
+    }
+
+    /** How long an answer has taken in two round trips in a row; 0 while the group may be down. */
+    long lastingNanos() {
+        return served ? lastingNanos : 0;
+    }
+
+    /** What commands wait for from now on is a leader, and not the load. */
+    void leaderLost() {
+        served = false;
+    }
+
+    boolean awaitsTurn() {
+        return context.now() < turnAt;
+    }
+
+    /** Whether the pause after a failure is over. It holds for all requests of the session. */
+    boolean mayRetry() {
+        return context.now() >= retryAt;
+    }
+
+    long retryAt() {
+        return retryAt;
+    }
+
+    /** A node was busy and asks for no retry within {@code retryAfterMillis}. */
+    void busy(int failures, int retryAfterMillis) {
+        retryAt = context.now() + backoff.busy(context.flow.busy(failures), retryAfterMillis, timeouts.busyBackoff());
+    }
+
+    /** Sending unanswered commands again is a retry too: it waits when the budget does not pay for it. */
+    void unanswered() {
+        served = false;
+        if (!context.flow.payRetry()) {
+            retryAt = context.now() + backoff.delay(Integer.MAX_VALUE, timeouts.busyBackoff());
+        }
+    }
+
+    /** Sending again from the first missing number closes a gap. The pause prevents a busy loop if it does not. */
+    void gap(int failures) {
+        retryAt = context.now() + (failures == 1 ? 0 : backoff.delay(failures, timeouts.longestBackoff()));
+    }
+}

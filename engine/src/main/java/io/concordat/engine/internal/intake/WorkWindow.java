@@ -1,0 +1,177 @@
+package io.concordat.engine.internal.intake;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * How much work a group should have under way, measured by the time that it takes. Work in the log can be neither
+ * refused nor overtaken, so a leader proposes only what keeps the bottleneck busy. The rest waits in the {@link
+ * FairQueue}, and beyond the {@link #capacity} in the clients. Pure.
+ *
+ * <p><b>Commands</b> are limited by the state machine, which is timed while it has batches to execute.
+ *
+ * <p><b>Bytes</b> are limited by the links and disks of the fastest quorum. Their rate shows only while they are full,
+ * because a decision otherwise takes a round trip, whatever its size. So the limit applies only while the group is
+ * slow, and is what it has decided lately.
+ */
+final class WorkWindow {
+    /** The clients together may have so much time of the state machine under way, and the log half of it. */
+    static final long COMMANDS_HORIZON_NANOS = 1_000_000_000L;
+
+    static final long BYTES_HORIZON_NANOS = 2_000_000_000L;
+    static final int LEAST_BYTES = 128 << 10;
+    /** A request that takes longer shows a slow group. Below the horizon, so that a full window keeps its limit. */
+    static final long SLOW_NANOS = BYTES_HORIZON_NANOS / 2;
+    /** The group counts as slow for so long after the last sign of it. */
+    static final long SLOW_MEMORY_NANOS = 10_000_000_000L;
+    /** After this time, a link that has become slower no longer counts as a queue. */
+    static final long FASTEST_MEMORY_NANOS = 30_000_000_000L;
+
+    /** One is executed while the other travels. */
+    private static final int LEAST_COMMANDS = 2;
+    /** Assumed until the first command is executed. */
+    private static final double FIRST_COMMAND_NANOS = 25_000_000;
+    /** An execution of this length replaces the estimate. Shorter ones count in proportion, or a quarter at least. */
+    private static final double CONCLUSIVE_NANOS = 100_000_000;
+
+    private final Stage undecided = new Stage();
+    private final Stage unexecuted = new Stage();
+    private final Stage recent = new Stage();
+
+    private double commandNanos = FIRST_COMMAND_NANOS;
+    private boolean measured;
+    private long executingSince;
+    private boolean slow;
+    private long slowAt;
+    private long fastestNanos;
+    private long fastestAt;
+    private long queuedNanos;
+
+    /** The batches in one stage, oldest first. */
+    private static final class Stage {
+        private record Entered(long index, long at, Work work) {}
+
+        private final Deque<Entered> batches = new ArrayDeque<>(0);
+        private Work sum = Work.NONE;
+
+        void add(long now, long index, Work work) {
+            batches.addLast(new Entered(index, now, work));
+            sum = sum.plus(work);
+        }
+
+        boolean hasUpTo(long index) {
+            return !batches.isEmpty() && batches.getFirst().index() <= index;
+        }
+
+        long age(long now) {
+            return batches.isEmpty() ? 0 : now - batches.getFirst().at();
+        }
+
+        Work remove() {
+            Work oldest = batches.removeFirst().work();
+            sum = sum.minus(oldest);
+            return oldest;
+        }
+    }
+
+    void proposed(long now, long index, Work work) {
+        undecided.add(now, index, work);
+    }
+
+    /** The batch is committed and handed to the state machine, whoever has proposed it. */
+    void decided(long now, long index, Work work) {
+        while (undecided.hasUpTo(index)) {
+            long took = undecided.age(now);
+            undecided.remove();
+            if (fastestNanos == 0 || took <= fastestNanos || now - fastestAt > FASTEST_MEMORY_NANOS) {
+                fastestNanos = Math.max(1, took);
+                fastestAt = now;
+            }
+            queuedNanos = Math.max(0, took - fastestNanos);
+        }
+        if (unexecuted.batches.isEmpty()) {
+            executingSince = now;
+        }
+        unexecuted.add(now, index, work);
+        recent.add(now, index, work);
+    }
+
+    void executed(long now, long index) {
+        long commands = 0;
+        while (unexecuted.hasUpTo(index)) {
+            commands += unexecuted.remove().commands();
+        }
+        double took = (double) (now - executingSince);
+        executingSince = now;
+        if (commands > 0) {
+            double weight = measured ? Math.max(0.25, Math.min(1, took / CONCLUSIVE_NANOS)) : 1;
+            commandNanos = Math.max(1, (1 - weight) * commandNanos + weight * took / commands);
+            measured = true;
+        }
+    }
+
+    /** A request has taken {@code nanos} from its admission to its execution. */
+    void answered(long now, long nanos) {
+        noteSlowness(now, nanos > SLOW_NANOS);
+    }
+
+    /** {@code inTransit}: every quorum has a frame in transit. */
+    void tick(long now, boolean inTransit) {
+        noteSlowness(now, inTransit || undecided.age(now) > SLOW_NANOS);
+        while (recent.age(now) > BYTES_HORIZON_NANOS) {
+            recent.remove();
+        }
+    }
+
+    private void noteSlowness(long now, boolean seen) {
+        slowAt = seen ? now : slowAt;
+        slow = seen || (slow && now - slowAt < SLOW_MEMORY_NANOS);
+    }
+
+    /** The proposals may be lost, and the queues of an earlier term say nothing about the next one. */
+    void leaderChanged() {
+        while (undecided.hasUpTo(Long.MAX_VALUE)) {
+            undecided.remove();
+        }
+        queuedNanos = 0;
+    }
+
+    /** Whether another batch may be proposed. Its first bundle may exceed the window. */
+    boolean hasRoom() {
+        return undecided.sum.commands() + unexecuted.sum.commands() < commandsInLog()
+                && undecided.sum.bytes() < bytesInLog();
+    }
+
+    /** The limit of a batch. Two fit the window, so that one travels while the other is voted on or executed. */
+    Work fullBatch(int usualBytes) {
+        return new Work(commandsInLog() / 2, Math.min(usualBytes, bytesInLog() / 2));
+    }
+
+    /** How many commands all clients together should have under way, if they are like the {@code pending} ones. */
+    long capacity(Work pending) {
+        Work seen = recent.sum.plus(pending);
+        double carried = (double) bytesInLog() * Math.max(1, seen.commands()) / Math.max(1, seen.bytes());
+        return Math.min(commandsIn(COMMANDS_HORIZON_NANOS), Math.max(LEAST_COMMANDS, (long) carried));
+    }
+
+    long commandNanos() {
+        return (long) commandNanos;
+    }
+
+    /** What the last decision took beyond the fastest recent one, which stands for the links and disks. */
+    long queuedNanos() {
+        return queuedNanos;
+    }
+
+    private long commandsInLog() {
+        return commandsIn(COMMANDS_HORIZON_NANOS / 2 + Math.min(COMMANDS_HORIZON_NANOS, fastestNanos));
+    }
+
+    private long commandsIn(long nanos) {
+        return Math.max(LEAST_COMMANDS, (long) (nanos / commandNanos));
+    }
+
+    private long bytesInLog() {
+        return slow ? Math.max(LEAST_BYTES, recent.sum.bytes()) : Long.MAX_VALUE;
+    }
+}

@@ -1,0 +1,121 @@
+package io.concordat.engine.internal.intake;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class WorkWindowTest {
+    private static final int MIB = 1 << 20;
+    private static final long MILLI = 1_000_000;
+
+    private final WorkWindow window = new WorkWindow();
+    private long now = -5_000 * MILLI;
+    private long index;
+
+    @Test
+    void theLogHoldsHalfASecondOfTheStateMachineAndTheClientsOneSecond() {
+        execute(100, 500);
+
+        assertThat(window.capacity(Work.NONE)).isEqualTo(200);
+        assertThat(window.fullBatch(MIB)).isEqualTo(new Work(50, MIB));
+        window.decided(now, ++index, new Work(50, 0));
+        window.proposed(now, ++index, new Work(49, 0));
+        assertThat(window.hasRoom()).isTrue();
+        window.proposed(now, ++index, new Work(1, 0));
+        assertThat(window.hasRoom()).isFalse();
+    }
+
+    @Test
+    void idleTimeDoesNotCountAndOneLongBatchShowsASlowdown() {
+        execute(1_000, 1);
+        now += 60_000 * MILLI;
+        execute(1_000, 1);
+        assertThat(window.capacity(Work.NONE)).isEqualTo(1_000_000);
+
+        execute(10, 500);
+        assertThat(window.capacity(Work.NONE)).isEqualTo(20);
+    }
+
+    @Test
+    void aSlowGroupLeavesUndecidedWhatItHasDecidedLately() {
+        window.tick(now, true);
+        window.proposed(now, 1, new Work(1, MIB));
+        assertThat(window.hasRoom()).isFalse();
+
+        window.decided(now, 1, new Work(1, MIB));
+        window.proposed(now, 2, new Work(1, MIB / 2));
+        assertThat(window.hasRoom()).isTrue();
+        assertThat(window.fullBatch(MIB).bytes()).isEqualTo(MIB / 2);
+
+        window.tick(now + 1 + WorkWindow.BYTES_HORIZON_NANOS, false);
+        assertThat(window.hasRoom()).isFalse();
+        assertThat(window.fullBatch(MIB).bytes()).isEqualTo(WorkWindow.LEAST_BYTES / 2);
+    }
+
+    @Test
+    void aSlowDiskLimitsTheBytesAsAThinLinkDoes() {
+        window.proposed(now, 1, new Work(1, MIB));
+        assertThat(window.hasRoom()).isTrue();
+
+        window.tick(now + 1 + WorkWindow.SLOW_NANOS, false);
+
+        assertThat(window.hasRoom()).isFalse();
+        assertThat(window.capacity(new Work(64, MIB))).isEqualTo(8);
+    }
+
+    @Test
+    void theLimitOfBytesEndsWhenTheGroupHasNotBeenSlowForAWhile() {
+        window.answered(now, 2 * WorkWindow.SLOW_NANOS);
+        assertThat(window.fullBatch(MIB).bytes()).isLessThan(MIB);
+
+        window.tick(now + WorkWindow.SLOW_MEMORY_NANOS, false);
+
+        assertThat(window.fullBatch(MIB).bytes()).isEqualTo(MIB);
+    }
+
+    @Test
+    void proposalsOfAnEarlierTermTakeNoRoomAndAreNotTimed() {
+        assertThat(queuedMillisAfterDecisionsOf(5, 125)).isPositive();
+        window.tick(now, true);
+        window.proposed(now, ++index, new Work(1_000, MIB));
+
+        window.leaderChanged();
+
+        assertThat(window.hasRoom()).isTrue();
+        window.decided(now + 1_000 * MILLI, index, Work.NONE);
+        assertThat(window.queuedNanos()).isZero();
+    }
+
+    @Test
+    void aLinkThatIsAlwaysSlowIsNoQueue() {
+        assertThat(queuedMillisAfterDecisionsOf(150, 160, 150)).isZero();
+    }
+
+    @Test
+    void whatTheLastDecisionTookBeyondTheFastestIsQueueing() {
+        assertThat(queuedMillisAfterDecisionsOf(5, 125)).isEqualTo(120);
+        assertThat(queuedMillisAfterDecisionsOf(5)).isZero();
+    }
+
+    @Test
+    void aLinkThatHasBecomeSlowIsNoQueueAfterSomeTime() {
+        assertThat(queuedMillisAfterDecisionsOf(5, 150)).isEqualTo(145);
+        now += WorkWindow.FASTEST_MEMORY_NANOS;
+        assertThat(queuedMillisAfterDecisionsOf(150)).isZero();
+    }
+
+    private void execute(int commands, long millis) {
+        window.decided(now, ++index, new Work(commands, commands));
+        now += millis * MILLI;
+        window.executed(now, index);
+    }
+
+    private long queuedMillisAfterDecisionsOf(long... millis) {
+        for (long each : millis) {
+            window.proposed(now, ++index, Work.NONE);
+            now += each * MILLI;
+            window.decided(now, index, Work.NONE);
+        }
+        return window.queuedNanos() / MILLI;
+    }
+}

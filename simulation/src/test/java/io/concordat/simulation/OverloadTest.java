@@ -1,0 +1,167 @@
+package io.concordat.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.simulation.internal.cluster.SimulatedNode;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Callers offer more commands than the state machine can execute. */
+@Tag("slow")
+class OverloadTest {
+    static List<Arguments> allLoads() {
+        List<Arguments> all = new ArrayList<>();
+        for (String protocol : List.of("raft", "pbft")) {
+            for (int micros : List.of(100, 5_000, 50_000)) {
+                for (int clients : List.of(1, 100)) {
+                    all.add(Arguments.of(protocol, micros, clients, 3));
+                    all.add(Arguments.of(protocol, micros, clients, 10));
+                }
+            }
+        }
+        return all;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raft, 5000, 1, 3", "pbft, 50000, 1, 10", "raft, 50000, 100, 10", "pbft, 50000, 100, 3"})
+    void repliesStayNearThePossibleRateAndTheRestIsBusy(String protocol, int micros, int clients, int times) {
+        OverloadedGroup group = new OverloadedGroup(protocol, micros, clients);
+        long term = group.term();
+        int possible = 1_000_000 / micros;
+        group.offer((long) times * possible);
+        group.startQuietClient();
+        group.pass(15);
+        group.outcomes.clear();
+        group.pass(10);
+
+        assertThat(group.count("Reply")).as("%s", group.outcomes).isGreaterThan(10 * possible * 8 / 10);
+        assertThat(group.outcomes.keySet()).contains("BUSY").isSubsetOf("Reply", "BUSY", "Unknown");
+        // PBFT cannot refuse a command that was sent, and in a crowd its turn may come late.
+        assertThat(group.count("Unknown"))
+                .isLessThanOrEqualTo(protocol.equals("pbft") && clients > 1 ? possible / 2 : 0);
+        assertThat(group.quietOutcomes).containsOnlyKeys("Reply");
+        assertThat(group.conditions).isEmpty();
+        assertThat(group.term()).isEqualTo(term);
+    }
+
+    /** These take millions of commands. */
+    @Tag("nightly")
+    @ParameterizedTest
+    @MethodSource("allLoads")
+    void thatHoldsAtEachCostAndLoad(String protocol, int micros, int clients, int times) {
+        repliesStayNearThePossibleRateAndTheRestIsBusy(protocol, micros, clients, times);
+    }
+
+    @Test
+    void aLastingOverloadIsRefusedLongBeforeTheDeadline() {
+        OverloadedGroup group = new OverloadedGroup("raft", 50_000, 1);
+        group.offer(60);
+        group.pass(20);
+
+        assertThat(group.refusedAfter).isBetween(1L, OverloadedGroup.SECOND);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raft, 1, 0", "pbft, 4, 20", "pbft, 40, 80"})
+    void eachCommandOfABurstIsAnsweredOrRefused(String protocol, int clients, int warmUp) {
+        OverloadedGroup group = new OverloadedGroup(protocol, 5_000, clients);
+        group.burst(warmUp);
+        group.pass(3);
+        group.outcomes.clear();
+
+        group.burst(5_000);
+        group.startQuietClient();
+        group.pass(11);
+
+        assertThat(group.outcomes).containsOnlyKeys("Reply", "BUSY");
+        assertThat(group.count("Reply")).isGreaterThan(1_500);
+        assertThat(group.quietOutcomes).containsOnlyKeys("Reply");
+        assertThat(group.conditions).isEmpty();
+    }
+
+    /** One command of each client is 15 s of work, and their callers wait for 10 s. 80 replies are possible. */
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void clientsTakeTurnsIfEvenOneCommandOfEachIsTooMuch(String protocol) {
+        OverloadedGroup group = new OverloadedGroup(protocol, 500_000, 30);
+        long term = group.term();
+        group.offer(20);
+        group.pass(60);
+        group.outcomes.clear();
+        group.pass(40);
+
+        assertThat(group.count("Reply")).as("%s", group.outcomes).isGreaterThan(protocol.equals("raft") ? 64 : 40);
+        assertThat(group.term()).isEqualTo(term);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void afterASuddenSlowdownWaitingCommandsAreBusyAndRepliesReturn(String protocol) {
+        OverloadedGroup group = new OverloadedGroup(protocol, 20_000, 1);
+        long term = group.term();
+        group.offer(100);
+        group.pass(3);
+        group.world.nodes.forEach(node -> node.cpu().orElseThrow().slowDown(16));
+        group.pass(30);
+        assertThat(group.outcomes).containsOnlyKeys("Reply", "BUSY", "Unknown");
+        group.outcomes.clear();
+        group.conditions.clear();
+        group.pass(10);
+
+        assertThat(group.count("Reply")).as("%s", group.outcomes).isGreaterThan(24);
+        assertThat(group.conditions).isEmpty();
+        assertThat(group.term()).isEqualTo(term);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aSlowMemberOutsideTheQuorumSetsNoPace(String protocol) {
+        OverloadedGroup group = new OverloadedGroup(protocol, 50_000, 4);
+        followers(group).get(0).cpu().orElseThrow().slowDown(20);
+        group.offer(60);
+        group.pass(15);
+
+        assertThat(group.count("Reply")).isGreaterThan(15 * 20 * 8 / 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void anOverloadedGroupThatLosesItsQuorumSaysSo(String protocol) {
+        OverloadedGroup group = new OverloadedGroup(protocol, 50_000, 1);
+        group.offer(60);
+        group.pass(12);
+        followers(group).subList(0, 2).forEach(SimulatedNode::crash);
+        group.pass(15);
+        group.outcomes.clear();
+        group.pass(5);
+
+        assertThat(group.outcomes).containsOnlyKeys("NO_QUORUM");
+    }
+
+    @Test
+    void aPrimaryThatStarvesOneClientUnderLoadLosesItsView() {
+        OverloadedGroup group = new OverloadedGroup("pbft", 50_000, 1);
+        group.offer(60);
+        group.pass(2);
+        group.letLeaderIgnoreQuietClient();
+        group.startQuietClient();
+        group.pass(36);
+
+        assertThat(group.term()).isEqualTo(1);
+        assertThat(group.quietOutcomes).containsKey("Reply");
+    }
+
+    private static List<SimulatedNode> followers(OverloadedGroup group) {
+        SimulatedNode leader = group.leader();
+        return group.world.nodes.stream()
+                .filter(node -> node.number != leader.number)
+                .toList();
+    }
+}
