@@ -226,3 +226,23 @@ tests:
         exp_alerts:
           - exp_labels: {job: concordat, node: worker-7, exported_node: "2", severity: warning}
             exp_annotations: {summary: "Node 2 has no connection to a voter. Its log names that member."}
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_certificate_renewal_overdue{job="concordat",node="1"}', values: 0 0 1 1}
+    alert_rule_test:
+      - {alertname: ConcordatCertificateRenewalOverdue, eval_time: 1m}
+      - alertname: ConcordatCertificateRenewalOverdue
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: concordat, node: "1", severity: warning}
+            exp_annotations: {summary: "A certificate of node 1 expires soon. Run concordat status, and renew it."}
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_certificate_expired{job="concordat",node="1"}', values: 0 0 1 1}
+    alert_rule_test:
+      - {alertname: ConcordatCertificateExpired, eval_time: 1m}
+      - alertname: ConcordatCertificateExpired
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: concordat, node: "1", severity: critical}
+            exp_annotations: {summary: "A certificate of node 1 has expired, so new connections fail. Renew it before any restart."}

@@ -141,3 +141,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} keeps answering BUSY. Lower the load, or raise its limits."
+
+      - alert: ConcordatCertificateRenewalOverdue
+        expr: concordat_certificate_renewal_overdue == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of node {{ or $labels.exported_node $labels.node }} expires soon. Run concordat status, and renew it."
+
+      - alert: ConcordatCertificateExpired
+        expr: concordat_certificate_expired == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "A certificate of node {{ or $labels.exported_node $labels.node }} has expired, so new connections fail. Renew it before any restart."

@@ -1,6 +1,7 @@
 package io.concordat.cli.cluster;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.CertificateWarnings;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.Redundancy;
@@ -13,12 +14,15 @@ import io.concordat.client.Proofs;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
+import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -88,6 +92,16 @@ public final class StatusCommand extends ClientCommand {
         Redundancy redundancy() {
             return new Redundancy(history.roster(), status.conditions());
         }
+
+        List<String> certificateWarnings(int node) {
+            SortedMap<Integer, CertificateStatus> all = new TreeMap<>();
+            status.answers().forEach((member, answer) -> {
+                if (answer.status() != null) {
+                    all.put(member, answer.status().getCertificates());
+                }
+            });
+            return CertificateWarnings.of(node, all);
+        }
     }
 
     private static Report ask(ClientOptions group) {
@@ -129,6 +143,10 @@ public final class StatusCommand extends ClientCommand {
             if (answer.status() != null) {
                 row.put("spareVoters", report.redundancy().spareVoters());
                 row.putAll(versions.of(node, group::equals));
+            }
+            List<String> warnings = report.certificateWarnings(node);
+            if (!warnings.isEmpty()) {
+                row.put("certificateWarnings", warnings);
             }
             rows.add(row);
         }));
@@ -194,6 +212,12 @@ public final class StatusCommand extends ClientCommand {
         }
         if (status.getReadyKnown()) {
             row.put("ready", status.getConditionsCount() == 0);
+        }
+        if (status.hasCertificates()) {
+            row.put(
+                    "certificateExpires",
+                    Instant.ofEpochMilli(status.getCertificates().getExpiresMillis())
+                            .toString());
         }
         if (status.getDifferedAt() != 0) {
             row.put("differedAt", status.getDifferedAt());

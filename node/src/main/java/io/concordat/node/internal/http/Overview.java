@@ -3,10 +3,12 @@ package io.concordat.node.internal.http;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.CertificateWarnings;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.Redundancy;
 import io.concordat.node.Json;
 import io.concordat.node.internal.meters.DiskSpace;
+import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -119,13 +122,21 @@ record Overview(
     private List<String> warnings() {
         Set<String> warnings = new LinkedHashSet<>();
         Map<Integer, String> unreachable = new TreeMap<>();
+        SortedMap<Integer, CertificateStatus> certificates = new TreeMap<>();
         for (MemberReport report : reports) {
             StatusReply status = report.status();
             if (status == null) {
                 unreachable.putIfAbsent(report.node(), cut(report.error(), LONGEST_TEXT));
             } else {
                 addWarnings(report, status, warnings);
+                if (status.hasCertificates()) {
+                    certificates.putIfAbsent(report.node(), status.getCertificates());
+                }
             }
+        }
+        for (int node : certificates.keySet()) {
+            CertificateWarnings.of(node, certificates)
+                    .forEach(text -> warnings.add("Node " + shown(node) + ": " + text));
         }
         if (disk.low()) {
             warnings.add("Node " + shown(self) + " has less than twice disk.reserve free. Free space on its disk.");

@@ -56,7 +56,7 @@ public final class NetworkEpochs extends NodeEpochs {
                 directory.epochs().first().tls());
         this.directory = directory;
         this.transport = (NettyTransport) parts.transport();
-        this.fronts = new ServiceFronts(directory.home(), parts.own(), transport.budget());
+        this.fronts = new ServiceFronts(directory.home(), parts.own(), transport);
         this.data = data;
         this.customizer = customizer;
         this.listening = directory.self(known());

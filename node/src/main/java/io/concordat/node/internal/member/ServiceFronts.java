@@ -12,6 +12,8 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
+import io.concordat.net.NettyTransport;
+import io.concordat.net.internal.certificate.CertificateWatch;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.runtime.internal.PortBudget;
 import io.concordat.services.ServiceCatalog;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceFronts implements AutoCloseable {
     private final Path home;
     private final Settings own;
-    private final PortBudget budget;
+    private final NettyTransport transport;
     private final Map<Mount, Optional<ServiceFront>> known = new ConcurrentHashMap<>();
     private final Map<Mount, AutoCloseable> running = new HashMap<>();
     /** By the name of the group; null until the node runs. */
@@ -47,10 +49,10 @@ public final class ServiceFronts implements AutoCloseable {
     /** A later group with the same name gets a front of its own. */
     private record Mount(int id, String group, String service) {}
 
-    ServiceFronts(Path home, Settings own, PortBudget budget) {
+    ServiceFronts(Path home, Settings own, NettyTransport transport) {
         this.home = home;
         this.own = own;
-        this.budget = budget;
+        this.transport = transport;
     }
 
     /** Shows the new machines of a group to their fronts. Returns {@code services}. */
@@ -133,7 +135,7 @@ public final class ServiceFronts implements AutoCloseable {
 
     private record Around(
             Node node, String group, Supplier<ClusterFile> file, IntPredicate voters, ServiceFronts fronts)
-            implements ServiceFront.Context, PortBudget.Owner {
+            implements ServiceFront.Context, PortBudget.Owner, CertificateWatch.Owner {
         Around with(ClusterFile.NodeEntry moved) {
             ClusterFile now = file.get();
             List<ClusterFile.NodeEntry> nodes = now.nodes().stream()
@@ -170,7 +172,12 @@ public final class ServiceFronts implements AutoCloseable {
 
         @Override
         public PortBudget portBudget() {
-            return fronts.budget;
+            return fronts.transport.budget();
+        }
+
+        @Override
+        public CertificateWatch certificateWatch() {
+            return fronts.transport.certificateWatch();
         }
 
         @Override

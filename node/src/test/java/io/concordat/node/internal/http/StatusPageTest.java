@@ -13,6 +13,7 @@ import io.concordat.node.ClusterInit;
 import io.concordat.node.Json;
 import io.concordat.node.PortAllocator;
 import io.concordat.node.internal.meters.DiskSpace;
+import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -80,6 +81,15 @@ class StatusPageTest {
     private HttpResponse<String> get(int base, String path) throws Exception {
         URI uri = URI.create("http://127.0.0.1:" + (base + 2) + path);
         return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    @Test
+    void anOverdueRenewalIsAWarningAndLeavesTheMemberReady() {
+        StatusReply.Builder overdue =
+                status(2, 100).setCertificates(CertificateStatus.newBuilder().setWarning("it expires"));
+        assertThat(overview(ROOMY, status(1, 100), overdue, status(3, 100), status(4, 100)))
+                .contains("Node 2: it expires. Renew it.")
+                .doesNotContain("not ready");
     }
 
     @Test
