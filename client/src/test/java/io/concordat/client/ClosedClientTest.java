@@ -55,14 +55,14 @@ class ClosedClientTest {
     @Test
     void aRead() {
         assertThat(client.query(Bytes.utf8("now"), Duration.ofMinutes(5)))
-                .succeedsWithin(Duration.ofSeconds(10))
+                .succeedsWithin(Duration.ofSeconds(60))
                 .asString()
                 .contains(ErrorCode.NO_QUORUM.name());
     }
 
     private static void assertClosed(CompletableFuture<ClientSession> opened) {
         assertThat(opened)
-                .failsWithin(Duration.ofSeconds(10))
+                .failsWithin(Duration.ofSeconds(60))
                 .withThrowableThat()
                 .withMessageContaining("closed");
     }

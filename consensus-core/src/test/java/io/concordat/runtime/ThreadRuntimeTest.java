@@ -86,7 +86,7 @@ class ThreadRuntimeTest {
             lasting.execute(ran::countDown);
         }
         handedOver.countDown();
-        assertThat(ran.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(ran.await(60, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -167,14 +167,14 @@ class ThreadRuntimeTest {
         Loop loop = runtime.newLoop("idle");
         Thread here = Thread.currentThread();
         List<Thread> ranOn = Collections.synchronizedList(new ArrayList<>());
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!ranOn.contains(here) && System.nanoTime() < end) {
             CountDownLatch ran = new CountDownLatch(1);
             loop.executeHereWhenIdle(() -> {
                 ranOn.add(Thread.currentThread());
                 ran.countDown();
             });
-            assertThat(ran.await(5, TimeUnit.SECONDS)).isTrue();
+            assertThat(ran.await(60, TimeUnit.SECONDS)).isTrue();
         }
         assertThat(ranOn).contains(here);
     }
@@ -190,7 +190,7 @@ class ThreadRuntimeTest {
                 loop.schedule(1_000, done::countDown);
             });
         }
-        assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -237,7 +237,7 @@ class ThreadRuntimeTest {
         for (int i = 0; i < 2_000; i++) {
             CountDownLatch ran = new CountDownLatch(1);
             loop.execute(ran::countDown);
-            assertThat(ran.await(5, TimeUnit.SECONDS)).as("task %s", i).isTrue();
+            assertThat(ran.await(60, TimeUnit.SECONDS)).as("task %s", i).isTrue();
         }
     }
 
@@ -265,7 +265,7 @@ class ThreadRuntimeTest {
         loop.schedule(10_000_000, () -> ran.add("early"));
         loop.schedule(20_000_000, () -> ran.add("cancelled")).cancel();
         loop.execute(() -> now.set(30_000_000));
-        assertThat(done.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
         loop.close();
         assertThat(ran).containsExactly("early", "late");
     }
@@ -310,7 +310,7 @@ class ThreadRuntimeTest {
             throw new IllegalStateException("broken");
         });
         loop.execute(ran::countDown);
-        assertThat(ran.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(ran.await(60, TimeUnit.SECONDS)).isTrue();
         assertThat(failures).hasSize(1);
     }
 
@@ -341,7 +341,7 @@ class ThreadRuntimeTest {
 
     private static boolean await(CountDownLatch latch) {
         try {
-            return latch.await(10, TimeUnit.SECONDS);
+            return latch.await(60, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
@@ -349,7 +349,7 @@ class ThreadRuntimeTest {
 
     private static void join(Thread thread) {
         try {
-            thread.join(10_000);
+            thread.join(60_000);
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

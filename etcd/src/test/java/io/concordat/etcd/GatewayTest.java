@@ -77,9 +77,9 @@ class GatewayTest {
                 .isEqualTo(found);
         assertThat(post("/v3/kv/txn", "{'compare':[{'key':'YQ==','target':'CREATE','create_revision':0}]}"))
                 .isEqualTo("200 {@2}");
-        assertThat(post("/v3/lease/grant", "{'ID':5,'TTL':30}")).isEqualTo("200 {@2,'ID':'5','TTL':'30'}");
+        assertThat(post("/v3/lease/grant", "{'ID':5,'TTL':3000}")).isEqualTo("200 {@2,'ID':'5','TTL':'3000'}");
         assertThat(post("/v3/lease/keepalive", "{'ID':'5'} {'ID':6}"))
-                .isEqualTo("200 {'result':{@2,'ID':'5','TTL':'30'}}\n{'result':{@2,'ID':'6'}}\n");
+                .isEqualTo("200 {'result':{@2,'ID':'5','TTL':'3000'}}\n{'result':{@2,'ID':'6'}}\n");
         assertThat(post("/v3/kv/lease/leases", "")).isEqualTo("200 {@2,'leases':[{'ID':'5'}]}");
         assertThat(post("/v3/cluster/member/list", "{}"))
                 .contains("'clientURLs':['http://127.0.0.1:" + server.port() + "']");

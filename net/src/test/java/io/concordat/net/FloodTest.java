@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
-import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.runtime.internal.PortBudget;
@@ -166,7 +165,7 @@ class FloodTest {
         }
     }
 
-    /** The flood alone would take the port twelve seconds; a client gives up after five. */
+    /** The flood alone would take the port twelve seconds, and the port closes a connection after five. */
     @Test
     void X4_aClientConnectsWhileAnotherAddressFloods() throws Exception {
         InetAddress other = TestCluster.secondLoopback();
@@ -180,7 +179,6 @@ class FloodTest {
                 flood.getOutputStream().write(wire(hello(cluster).toFrame()));
             }
             Socket honest = open(port);
-            honest.setSoTimeout((int) Endpoint.HELLO_MILLIS);
             honest.getOutputStream().write(wire(hello(cluster).toFrame()));
             assertThat(honest.getInputStream().read()).isNotNegative();
         }

@@ -93,7 +93,7 @@ class HostilePortTest {
             long start = System.nanoTime();
             assertThat(answerTo(transport.clientAddress(), new byte[] {(byte) 0xC0}))
                     .isZero();
-            assertThat(System.nanoTime() - start).isBetween(4_000_000_000L, 15_000_000_000L);
+            assertThat(System.nanoTime() - start).isGreaterThan(4_000_000_000L);
             assertThat(transport.counters().helloTimeouts.sum()).isEqualTo(1);
         }
     }

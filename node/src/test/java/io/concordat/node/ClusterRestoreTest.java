@@ -20,7 +20,6 @@ import io.concordat.net.Ed25519Key;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.services.lock.LockClient;
-import io.concordat.services.lock.LockOptions;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -201,7 +200,7 @@ class ClusterRestoreTest {
 
     private static long fenceOfANewGroup(TicketCluster cluster, ConcordatAdmin admin) {
         admin.addGroup("jobs", List.of("lock"));
-        return LockClient.of(cluster.client().group("jobs"), LockOptions.DEFAULTS)
+        return LockClient.of(cluster.client().group("jobs"), PatientLocks.OPTIONS)
                 .acquire("a", TicketCluster.PATIENCE)
                 .fence();
     }

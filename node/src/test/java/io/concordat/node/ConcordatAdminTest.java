@@ -152,11 +152,10 @@ class ConcordatAdminTest {
             assertThat(client.counters().get("n").join().orThrow()).isEqualTo(7);
             assertThat(client.status().join().leader("main")).isEqualTo(2);
         }
-        assertThat(CounterClient.of(connect().group("main").within(Duration.ofMillis(500)))
-                        .get("n")
-                        .join()
-                        .toString())
-                .contains("copy the file epochs");
+        CounterClient outdated = CounterClient.of(connect().group("main").within(Duration.ofMillis(500)));
+        eventually(
+                "the refusal names the cure",
+                () -> outdated.get("n").join().toString().contains("copy the file epochs"));
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.services.lock.Election;
 import io.concordat.services.lock.LockClient;
-import io.concordat.services.lock.LockOptions;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -32,7 +31,7 @@ class ElectionTest {
     }
 
     private void join(int candidate) {
-        LockClient locks = LockClient.of(cluster.group("main"), LockOptions.DEFAULTS);
+        LockClient locks = LockClient.of(cluster.group("main"), PatientLocks.OPTIONS);
         clients.put(candidate, locks);
         candidates.put(candidate, Election.join(locks, "cron", leadership -> {
             elected.add(candidate);
@@ -70,7 +69,7 @@ class ElectionTest {
     @Test
     void aTaskThatFailsGivesTheLeadershipBack() throws Exception {
         CountDownLatch failures = new CountDownLatch(2);
-        LockClient locks = LockClient.of(cluster.group("main"), LockOptions.DEFAULTS);
+        LockClient locks = LockClient.of(cluster.group("main"), PatientLocks.OPTIONS);
         clients.put(1, locks);
         candidates.put(1, Election.join(locks, "cron", leadership -> {
             failures.countDown();

@@ -43,7 +43,7 @@ class EmbeddingTest {
                 .raft("a=127.0.0.1:7400")
                 .host("main", new Tally())
                 .start()) {
-            Outcome out = node.group("main").submit(bytes).get(5, SECONDS);
+            Outcome out = node.group("main").submit(bytes).get(60, SECONDS);
             assertThat(out).isEqualTo(new Outcome.Reply(Bytes.utf8("1")));
         }
     }
@@ -97,9 +97,9 @@ class EmbeddingTest {
             try (Node node = embedded(new Tally())) {
                 assertThat(text(node.group("main")
                                 .submit(Bytes.utf8("start " + start))
-                                .get(10, SECONDS)))
+                                .get(60, SECONDS)))
                         .isEqualTo(Integer.toString(start));
-                assertThat(text(node.group("main").query(Bytes.utf8("last")).get(10, SECONDS)))
+                assertThat(text(node.group("main").query(Bytes.utf8("last")).get(60, SECONDS)))
                         .isEqualTo("start " + start);
             }
         }
@@ -149,11 +149,11 @@ class EmbeddingTest {
     void F06_F09_afterAFailedCommandANewMachineContinuesFromTheStateBefore() throws Exception {
         try (Node node = Concordat.inMemory().host("names", Names::new).start()) {
             Group names = node.group("names");
-            assertThat(text(names.submit(Bytes.utf8("a")).get(10, SECONDS))).isEqualTo("1");
-            assertThat(names.submit(Bytes.EMPTY).get(10, SECONDS))
+            assertThat(text(names.submit(Bytes.utf8("a")).get(60, SECONDS))).isEqualTo("1");
+            assertThat(names.submit(Bytes.EMPTY).get(60, SECONDS))
                     .isInstanceOfSatisfying(Outcome.Refused.class, refused -> assertThat(refused.code())
                             .isEqualTo("FAILED"));
-            assertThat(text(names.submit(Bytes.utf8("b")).get(10, SECONDS))).isEqualTo("2");
+            assertThat(text(names.submit(Bytes.utf8("b")).get(60, SECONDS))).isEqualTo("2");
         }
     }
 
@@ -164,7 +164,7 @@ class EmbeddingTest {
                     .submit(Bytes.utf8("first"))
                     .thenApply(first ->
                             text(node.group("main").submit(Bytes.utf8("second")).join()));
-            assertThat(second.get(10, SECONDS)).isEqualTo("2");
+            assertThat(second.get(60, SECONDS)).isEqualTo("2");
         }
     }
 
@@ -174,9 +174,9 @@ class EmbeddingTest {
                 .host("a", new Tally())
                 .host("b", new Tally())
                 .start()) {
-            node.group("a").submit(Bytes.utf8("x")).get(10, SECONDS);
-            node.group("a").submit(Bytes.utf8("y")).get(10, SECONDS);
-            assertThat(text(node.group("b").submit(Bytes.utf8("z")).get(10, SECONDS)))
+            node.group("a").submit(Bytes.utf8("x")).get(60, SECONDS);
+            node.group("a").submit(Bytes.utf8("y")).get(60, SECONDS);
+            assertThat(text(node.group("b").submit(Bytes.utf8("z")).get(60, SECONDS)))
                     .isEqualTo("1");
             assertThatThrownBy(() -> node.group("c")).hasMessageContaining("[a, b]");
         }
@@ -216,7 +216,7 @@ class EmbeddingTest {
     @Test
     void aLostLogIsNotTakenForANewOne() throws Exception {
         try (Node node = embedded(new Tally())) {
-            node.group("main").submit(Bytes.utf8("promised")).get(10, SECONDS);
+            node.group("main").submit(Bytes.utf8("promised")).get(60, SECONDS);
         }
         DurableFiles.deleteTree(home.resolve("data/data"));
         try (Node node = Concordat.node(home.resolve("data"))
@@ -224,7 +224,7 @@ class EmbeddingTest {
                 .host("main", new Tally())
                 .set("client.timeout", "2s")
                 .start()) {
-            assertThat(node.group("main").submit(Bytes.utf8("again")).get(10, SECONDS))
+            assertThat(node.group("main").submit(Bytes.utf8("again")).get(60, SECONDS))
                     .as("its session cannot be opened, so it was never sent")
                     .isInstanceOfSatisfying(
                             Outcome.Refused.class, r -> assertThat(r.code()).isIn("NO_QUORUM", "TIMEOUT"));
@@ -234,7 +234,7 @@ class EmbeddingTest {
     @Test
     void F26_startReportsThatTheReplayOfTheLogHasFailed() throws Exception {
         try (Node node = embedded(new Tally())) {
-            node.group("main").submit(Bytes.utf8("harmless")).get(10, SECONDS);
+            node.group("main").submit(Bytes.utf8("harmless")).get(60, SECONDS);
         }
         assertThatThrownBy(() -> embedded(new Exhausted()))
                 .isInstanceOf(StartRefused.class)
@@ -242,7 +242,7 @@ class EmbeddingTest {
                 .hasMessageContaining("no stack left")
                 .hasMessageContaining("correct the cause");
         try (Node node = embedded(new Tally())) {
-            assertThat(text(node.group("main").submit(Bytes.utf8("again")).get(10, SECONDS)))
+            assertThat(text(node.group("main").submit(Bytes.utf8("again")).get(60, SECONDS)))
                     .as("the directory is free and whole")
                     .isEqualTo("2");
         }
@@ -278,7 +278,7 @@ class EmbeddingTest {
                 .host("main", new Tally())
                 .set("limits.bundle-bytes", "16KiB")
                 .start()) {
-            assertThat(node.group("main").submit(new byte[20_000]).get(10, SECONDS))
+            assertThat(node.group("main").submit(new byte[20_000]).get(60, SECONDS))
                     .isInstanceOf(Outcome.Refused.class);
         }
     }

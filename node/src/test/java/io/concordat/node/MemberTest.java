@@ -12,7 +12,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.error.StartRefused;
 import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
-import io.concordat.services.lock.LockOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +70,7 @@ class MemberTest {
     void F16_theServicesOfTheClusterStayBesideTheProgramsOwnGroup() throws Exception {
         init("raft", 1);
         startAll(1);
-        try (LockClient locks = LockClient.of(members.get(1).group("main"), LockOptions.DEFAULTS);
+        try (LockClient locks = LockClient.of(members.get(1).group("main"), PatientLocks.OPTIONS);
                 HeldLock held = locks.acquire("orders/42")) {
             assertThat(held.fence()).isPositive();
         }

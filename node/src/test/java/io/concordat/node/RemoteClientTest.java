@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,7 +75,7 @@ class RemoteClientTest {
                             .limit(4))
                     .map(Object::toString)
                     .containsExactly("ADMITTED", "ADMITTED", "ADMITTED", "OVER_LIMIT");
-            try (HeldLock held = client.locks().acquire("orders/42", Duration.ofSeconds(5))) {
+            try (HeldLock held = client.locks().acquire("orders/42", Duration.ofSeconds(60))) {
                 assertThat(held.fence()).isPositive();
             }
 
@@ -107,11 +109,19 @@ class RemoteClientTest {
             assertThatThrownBy(() -> client.setSessionTimeToLive(Duration.ZERO))
                     .hasMessageContaining("at least a second");
             client.setSessionTimeToLive(Duration.ofSeconds(1));
-            ledger.submit(Bytes.utf8("first")).get(20, SECONDS);
             Node member = members.firstEntry().getValue();
-            long before = member.status("ledger").appliedIndex();
+            // A pause of the machine ends so short a session. The count then begins again in a new one.
+            AtomicBoolean needsSession = new AtomicBoolean(true);
+            ledger.onEvent(event -> {}, () -> needsSession.set(true));
+            AtomicLong before = new AtomicLong();
             // With the default, so many renewals take longer than this waits.
-            eventually("seven entries", () -> member.status("ledger").appliedIndex() >= before + 7);
+            eventually("seven entries", () -> {
+                if (needsSession.getAndSet(false)) {
+                    ledger.submit(Bytes.utf8("first")).join();
+                    before.set(member.status("ledger").appliedIndex());
+                }
+                return member.status("ledger").appliedIndex() >= before.get() + 7;
+            });
         }
     }
 
@@ -128,7 +138,7 @@ class RemoteClientTest {
             members.values().forEach(Node::close);
             Outcome late = ledger.within(Duration.ofMillis(200))
                     .submit(Bytes.utf8("no node runs"))
-                    .get(5, SECONDS);
+                    .get(60, SECONDS);
             assertThat(late).isNotInstanceOf(Outcome.Reply.class);
         }
     }

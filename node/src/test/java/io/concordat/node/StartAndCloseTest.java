@@ -65,7 +65,7 @@ class StartAndCloseTest {
         assertThat(Thread.getAllStackTraces().keySet())
                 .filteredOn(thread -> !before.contains(thread)
                         && !thread.getName().matches("(junit|globalEvent|CompletableFuture|ForkJoin|process).*"))
-                .allMatch(thread -> Uninterruptibly.join(Duration.ofSeconds(10), thread));
+                .allMatch(thread -> Uninterruptibly.join(Duration.ofSeconds(60), thread));
     }
 
     @ParameterizedTest

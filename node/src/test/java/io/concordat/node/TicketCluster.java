@@ -125,7 +125,7 @@ final class TicketCluster implements AutoCloseable {
 
     /** Takes a lock that must be free, and keeps it. */
     long fence(String lock) throws Exception {
-        return client().locks().acquire(lock, Duration.ofSeconds(5)).fence();
+        return client().locks().acquire(lock, PATIENCE).fence();
     }
 
     private static long number(CompletableFuture<Outcome> outcome) throws Exception {

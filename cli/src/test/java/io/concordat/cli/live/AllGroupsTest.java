@@ -1,5 +1,6 @@
 package io.concordat.cli.live;
 
+import static io.concordat.cli.Eventually.timesOutWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.Concordat;
@@ -170,11 +171,8 @@ class AllGroupsTest {
     void snapshotsOfAllPbftReplicasWaitForALaggingOne() throws Exception {
         start("pbft", 4);
         nodes.get(0).group("seats").submit(Bytes.utf8("x")).join().orThrow();
-        assertThat(run("snapshot save --all --group seats --timeout 3s")
-                        .exits(3)
-                        .error()
-                        .toString())
-                .contains("node 4 has not caught up");
+        timesOutWith("node 4 has not caught up", 3_000, this::run, "snapshot save --all --group seats")
+                .exits(3);
 
         fourthMayExecute.complete(null);
         assertThat(run("snapshot save --all --timeout 30s").exits(0).objects()).hasSize(8);

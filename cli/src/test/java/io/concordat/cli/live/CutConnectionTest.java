@@ -40,29 +40,35 @@ class CutConnectionTest {
                     Files.readString(cluster.directory().resolve("cluster.toml"))
                             .replace("client-port = " + real, "client-port = " + port));
             TreeMap<Integer, Integer> seen = new TreeMap<>();
-            int done = 0;
-            for (int bytes = 0; done < 2 && bytes < 100 * STEP_BYTES; bytes += STEP_BYTES) {
-                String name = "after-" + bytes;
-                int exit;
-                try (SilentProxy proxy = new SilentProxy(port, real, bytes)) {
-                    exit = Ran.json(("counter add " + name + " --timeout 400ms --cluster " + through).split(" "))
-                            .exit();
+            // On a slow machine a short timeout ends the command before the cut does.
+            for (int millis = 400; seen.size() < 3 && millis < 10_000; millis *= 4) {
+                int done = 0;
+                for (int bytes = 0; done < 2 && bytes < 100 * STEP_BYTES; bytes += STEP_BYTES) {
+                    String name = "after-" + bytes + "-" + millis;
+                    int exit;
+                    try (SilentProxy proxy = new SilentProxy(port, real, bytes)) {
+                        exit = Ran.json(("counter add " + name + " --timeout " + millis + "ms --cluster " + through)
+                                        .split(" "))
+                                .exit();
+                    }
+                    seen.merge(exit, 1, Integer::sum);
+                    Object value = cluster.json("counter get " + name)
+                            .exits(0)
+                            .object()
+                            .get("value");
+                    switch (exit) {
+                        case 0 ->
+                            assertThat(value)
+                                    .as("acknowledged, cut after %d", bytes)
+                                    .isEqualTo(1L);
+                        case 3 ->
+                            assertThat(value)
+                                    .as("definitely not, cut after %d", bytes)
+                                    .isEqualTo(0L);
+                        default -> assertThat(exit).as("cut after %d", bytes).isEqualTo(4);
+                    }
+                    done = exit == 0 ? done + 1 : 0;
                 }
-                seen.merge(exit, 1, Integer::sum);
-                Object value =
-                        cluster.json("counter get " + name).exits(0).object().get("value");
-                switch (exit) {
-                    case 0 ->
-                        assertThat(value)
-                                .as("acknowledged, cut after %d", bytes)
-                                .isEqualTo(1L);
-                    case 3 ->
-                        assertThat(value)
-                                .as("definitely not, cut after %d", bytes)
-                                .isEqualTo(0L);
-                    default -> assertThat(exit).as("cut after %d", bytes).isEqualTo(4);
-                }
-                done = exit == 0 ? done + 1 : 0;
             }
             assertThat(seen.keySet()).as("all three were met: %s", seen).containsExactly(0, 3, 4);
         }

@@ -1,5 +1,6 @@
 package io.concordat.cli.live;
 
+import static io.concordat.cli.Eventually.timesOutWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -348,9 +349,12 @@ class FaultyMachinesTest {
         assertThat(log.list.toString())
                 .contains("group keyed: REPLICAS HAVE DIVERGED", "group stuck: the state machine is blocked in apply");
         if (protocol.equals("raft")) {
-            Ran backup = operator("backup " + directory.resolve("disputed.backup") + " --timeout 4s");
-            assertThat(backup.exit()).isNotZero();
-            assertThat(backup.err()).contains("group keyed", "no quorum has confirmed it");
+            Ran backup = timesOutWith(
+                    "no quorum has confirmed it",
+                    4_000,
+                    this::operator,
+                    "backup " + directory.resolve("disputed.backup"));
+            assertThat(backup.err()).contains("group keyed");
         }
         Ran health = operator("health");
         assertThat(health.exit()).isNotZero();

@@ -1,6 +1,7 @@
 package io.concordat.cli.live;
 
 import static io.concordat.cli.Eventually.eventually;
+import static io.concordat.cli.Eventually.timesOutWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.Ran;
@@ -54,7 +55,7 @@ class FullDiskTest {
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            return process.waitFor(10, TimeUnit.SECONDS) && process.exitValue() == 0;
+            return process.waitFor(60, TimeUnit.SECONDS) && process.exitValue() == 0;
         } catch (IOException e) {
             return false;
         }
@@ -85,7 +86,9 @@ class FullDiskTest {
             awaitAllFull(cluster);
             Map<String, Object> error = untilRefused(cluster);
             assertThat(error).containsEntry("error", "NO_SPACE");
-            assertThat(cluster.json("health --timeout 1500ms").exits(3).object())
+            assertThat(timesOutWith("NO_SPACE", 1_500, cluster::json, "health")
+                            .exits(3)
+                            .object())
                     .containsEntry("healthy", false)
                     .containsEntry("reason", "NO_SPACE");
             assertThat(cluster.json("counter get x --timeout 20s").exits(0).object())
@@ -136,14 +139,13 @@ class FullDiskTest {
             Path filler = fill(data, 40);
 
             cluster.json("counter add x --timeout 30s").exits(0);
-            List<Long> leaders = List.of();
-            for (int i = 0; i < 50 && (leaders.isEmpty() || leaders.contains(1L)); i++) {
-                leaders = cluster.json("status").exits(0).objects().stream()
+            eventually("another node leads", () -> {
+                List<Long> leaders = cluster.json("status").exits(0).objects().stream()
                         .filter(n -> "leader".equals(n.get("role")))
                         .map(n -> (Long) n.get("node"))
                         .toList();
-            }
-            assertThat(leaders).isNotEmpty().doesNotContain(1L);
+                return !leaders.isEmpty() && !leaders.contains(1L);
+            });
             cluster.json("counter add x --timeout 30s").exits(0);
             assertThat(cluster.json("counter get x --from 1 --timeout 2s").exit())
                     .as("a follower whose disk is full lags, and does not fall")

@@ -58,7 +58,7 @@ class LockCommandsTest {
         assertThat(busy.out()).isEmpty();
         cluster.json("lock acquire x --wait 300ms").exits(5);
 
-        Map<String, Object> again = acquired("x --session " + session);
+        Map<String, Object> again = acquired("x --ttl 30s --session " + session);
         assertThat(again).containsEntry("fence", held.get("fence")).containsEntry("holds", 2L);
         assertThat(cluster.json("lock renew x --ttl 60s --session " + session)
                         .exits(0)
@@ -121,7 +121,7 @@ class LockCommandsTest {
         Process waiting = process("acquire", "busy");
         awaitWaiters(1);
         new ProcessBuilder("kill", "-INT", Long.toString(waiting.pid())).start().waitFor();
-        assertThat(waiting.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(waiting.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(waiting.exitValue()).isEqualTo(130);
         awaitWaiters(0);
     }

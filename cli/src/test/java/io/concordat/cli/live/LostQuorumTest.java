@@ -1,6 +1,7 @@
 package io.concordat.cli.live;
 
 import static io.concordat.cli.Eventually.eventually;
+import static io.concordat.cli.Eventually.timesOutWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.Ran;
@@ -24,9 +25,13 @@ class LostQuorumTest {
             cluster.json("counter add x --timeout 20s").exits(0);
             cluster.stop(1);
             cluster.stop(2);
-            assertThat(cluster.json("counter add x --timeout 700ms").exits(3).error())
+            assertThat(timesOutWith("NO_QUORUM", 700, cluster::json, "counter add x")
+                            .exits(3)
+                            .error())
                     .containsEntry("error", "NO_QUORUM");
-            assertThat(cluster.json("counter get x --timeout 700ms").exits(3).error())
+            assertThat(timesOutWith("NO_QUORUM", 700, cluster::json, "counter get x")
+                            .exits(3)
+                            .error())
                     .containsEntry("error", "NO_QUORUM");
             assertThat(cluster.json("health --timeout 500ms").exits(3).object())
                     .containsEntry("healthy", false)

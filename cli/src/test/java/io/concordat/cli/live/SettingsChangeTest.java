@@ -1,5 +1,6 @@
 package io.concordat.cli.live;
 
+import static io.concordat.cli.Eventually.timesOutWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,10 +103,8 @@ class SettingsChangeTest {
             }
             cluster.stop(2);
             cluster.stop(3);
-            assertThat(cluster.json("snapshot save --all --timeout 500ms")
-                            .exits(3)
-                            .err())
-                    .contains("node 1 has not caught up");
+            timesOutWith("node 1 has not caught up", 500, cluster::json, "snapshot save --all")
+                    .exits(3);
         }
     }
 

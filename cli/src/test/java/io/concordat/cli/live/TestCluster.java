@@ -68,7 +68,9 @@ final class TestCluster implements AutoCloseable {
     }
 
     private String[] arguments(String command) {
-        return (command + " --cluster " + directory).split(" ");
+        // The default timeout of these commands is too short for a slow machine.
+        boolean hasty = command.matches("(counter|limit|session|snapshot|lock) .*") && !command.contains("--timeout");
+        return (command + (hasty ? " --timeout 30s" : "") + " --cluster " + directory).split(" ");
     }
 
     @Override

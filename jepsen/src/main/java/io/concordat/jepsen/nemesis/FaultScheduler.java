@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +26,7 @@ public final class FaultScheduler {
 
     private final NemesisContext context;
     private final Listener listener;
+    private final SchedulerClock clock;
     private final List<Timer> timers = new ArrayList<>();
     private final CountDownLatch stop = new CountDownLatch(1);
     private Intervals intervals = Intervals.USUAL;
@@ -91,7 +91,7 @@ public final class FaultScheduler {
     }
 
     /** One kind of fault, when its next change is due, and the fault that is active. */
-    private static final class Timer {
+    private final class Timer {
         private final Selection selection;
         private final Random random;
         private long next;
@@ -108,13 +108,19 @@ public final class FaultScheduler {
         }
 
         void schedule(Duration least, Duration most) {
-            next = System.nanoTime()
+            next = clock.nanos()
                     + least.toNanos()
                     + (long) (random.nextDouble() * most.minus(least).toNanos());
         }
     }
 
     public FaultScheduler(NemesisContext context, List<Selection> selections, long seed, Listener listener) {
+        this(context, selections, seed, listener, SchedulerClock.REAL);
+    }
+
+    FaultScheduler(
+            NemesisContext context, List<Selection> selections, long seed, Listener listener, SchedulerClock clock) {
+        this.clock = clock;
         this.context = context;
         this.listener = listener;
         Random seeds = new Random(seed);
@@ -134,7 +140,7 @@ public final class FaultScheduler {
     public void run(Duration time) throws InterruptedException {
         intervals = Intervals.of(time);
         try {
-            atRandom(System.nanoTime() + time.toNanos());
+            atRandom(clock.nanos() + time.toNanos());
             awaitAnswers();
             healAll();
             for (Timer timer : timers) {
@@ -149,18 +155,18 @@ public final class FaultScheduler {
 
     private void atRandom(long end) throws InterruptedException {
         timers.forEach(timer -> timer.schedule(intervals.shortestPause, intervals.longestPause));
-        while (System.nanoTime() - end < 0 && failure == null) {
+        while (clock.nanos() - end < 0 && failure == null) {
             Timer next = timers.stream()
                     .min(Comparator.comparingLong(timer -> timer.next))
                     .orElse(null);
             long until = next == null ? end : Math.min(end, next.next);
-            if (stop.await(Math.max(0, until - System.nanoTime()), TimeUnit.NANOSECONDS)) {
+            if (clock.await(stop, Math.max(0, until - clock.nanos()))) {
                 return;
             }
-            boolean late = end - System.nanoTime() < intervals.shortest.toNanos();
+            boolean late = end - clock.nanos() < intervals.shortest.toNanos();
             if (next != null && next.active == null && late) {
                 next.next = end;
-            } else if (next != null && System.nanoTime() - next.next >= 0) {
+            } else if (next != null && clock.nanos() - next.next >= 0) {
                 change(next);
                 timers.forEach(timer -> timer.quorum &= context.hasQuorum());
             }
@@ -168,21 +174,21 @@ public final class FaultScheduler {
     }
 
     private void alone(Timer timer) throws InterruptedException {
-        long latest = System.nanoTime() + 2 * intervals.longest.toNanos();
+        long latest = clock.nanos() + 2 * intervals.longest.toNanos();
         while (!timer.struck
                 && failure == null
-                && System.nanoTime() - latest < (context.catchingUp() ? LONGEST_CATCH_UP.toNanos() : 0)
-                && !stop.await(RETRY.toNanos(), TimeUnit.NANOSECONDS)) {
+                && clock.nanos() - latest < (context.catchingUp() ? LONGEST_CATCH_UP.toNanos() : 0)
+                && !clock.await(stop, RETRY.toNanos())) {
             change(timer);
         }
-        stop.await(timer.next - System.nanoTime(), TimeUnit.NANOSECONDS);
+        clock.await(stop, timer.next - clock.nanos());
         awaitAnswers();
         heal(timer);
     }
 
     private void awaitAnswers() throws InterruptedException {
         while (failure == null && timers.stream().anyMatch(this::needsAnswer)) {
-            if (stop.await(RETRY.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (clock.await(stop, RETRY.toNanos())) {
                 return;
             }
         }
@@ -232,7 +238,7 @@ public final class FaultScheduler {
         }
         Fault fault = timer.active;
         if (fault == null) {
-            timer.next = System.nanoTime() + RETRY.toNanos();
+            timer.next = clock.nanos() + RETRY.toNanos();
             return;
         }
         timer.injected = listener.now();

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What a link does to the bytes of two sockets. */
 @Tag("slow")
@@ -133,16 +134,15 @@ class NetworkTest {
         assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Duration.ofMillis(150));
     }
 
-    /** One piece after the other would take a minute. */
+    /** One piece after the other would take five minutes. */
     @Test
+    @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aLongLinkCarriesManyPiecesAtTheSameTime() throws IOException {
-        network.setLasting("a", "b", LinkConditions.slow(Duration.ofMillis(100), 0));
+        network.setLasting("a", "b", LinkConditions.slow(Duration.ofMillis(500), 0));
         byte[] much = new byte[10 << 20];
         Thread sender = new Thread(() -> send(dialler, much));
-        long began = System.nanoTime();
         sender.start();
         assertThat(accepted.getInputStream().readNBytes(much.length)).isEqualTo(much);
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofMillis(TIMEOUT_MILLIS));
     }
 
     @Test

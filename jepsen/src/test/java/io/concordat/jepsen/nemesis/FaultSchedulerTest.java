@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +36,20 @@ class FaultSchedulerTest {
 
     private final Map<String, FaultSpan> first = new TreeMap<>();
     private Duration outage = Duration.ZERO;
+    private long now;
+
+    private final SchedulerClock clock = new SchedulerClock() {
+        @Override
+        public long nanos() {
+            return now;
+        }
+
+        @Override
+        public boolean await(CountDownLatch stop, long nanos) {
+            now += Math.max(0, nanos);
+            return false;
+        }
+    };
 
     @Test
     void J2_aFaultWithAQuorumLastsUntilAnOperationIsAnswered() throws IOException, InterruptedException {
@@ -62,10 +76,9 @@ class FaultSchedulerTest {
 
     @Test
     void aRunDoesNotWaitForEverForAFaultThatNeverFindsATarget() throws IOException, InterruptedException {
-        long began = System.nanoTime();
         run(true, Nemesis.of("never", "", (context, target) -> Optional.empty()));
         assertThat(lasted).isEmpty();
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).isBetween(TIME, TIME.multipliedBy(8));
+        assertThat(Duration.ofNanos(now)).isBetween(TIME, TIME.multipliedBy(3));
     }
 
     @Test
@@ -81,9 +94,9 @@ class FaultSchedulerTest {
         });
     }
 
-    private static Nemesis slow(String name) {
+    private Nemesis slow(String name) {
         return Nemesis.of(name, "", (context, target) -> {
-            TimeUnit.NANOSECONDS.sleep(TIME.toNanos());
+            now += TIME.toNanos();
             return Optional.of(new Fault(name, () -> {}));
         });
     }
@@ -94,7 +107,7 @@ class FaultSchedulerTest {
         FaultScheduler.Listener listener = new FaultScheduler.Listener() {
             @Override
             public long now() {
-                return System.nanoTime();
+                return now;
             }
 
             @Override
@@ -117,7 +130,7 @@ class FaultSchedulerTest {
             List<Selection> chosen = Arrays.stream(nemeses)
                     .map(nemesis -> new Selection(nemesis, "one", named))
                     .toList();
-            new FaultScheduler(context, chosen, 1, listener).run(TIME);
+            new FaultScheduler(context, chosen, 1, listener, clock).run(TIME);
         }
     }
 

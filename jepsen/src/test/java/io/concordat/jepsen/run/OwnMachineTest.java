@@ -69,10 +69,13 @@ class OwnMachineTest {
 
     @Test
     void aMistakeInItIsShownInAWindow() {
-        RunResult result = ClusterUnderTest.of("raft", 1)
-                .lasting(ofSeconds(4))
-                .withClassPath(StandIns.classPath(MaximumMachine.Forgetful.class, scratch))
-                .run(maximum);
+        ClusterUnderTest forgetful = ClusterUnderTest.of("raft", 1)
+                .withClassPath(StandIns.classPath(MaximumMachine.Forgetful.class, scratch));
+        RunResult result = forgetful.lasting(ofSeconds(4)).run(maximum);
+        if (result.window() == null) {
+            // A slow machine may have executed too few commands to make the mistake.
+            result = forgetful.lasting(ofSeconds(40)).run(maximum);
+        }
         assertThatThrownBy(result::assertLinearizable)
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("not linearizable")

@@ -1,7 +1,6 @@
 package io.concordat.services.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -16,9 +15,9 @@ import io.concordat.services.lock.LockMessages.LockPage;
 import io.concordat.services.lock.LockMessages.LockQuery;
 import io.concordat.services.lock.LockMessages.LockReply;
 import io.concordat.services.lock.state.Locks;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** The rules a user counts on, one by one; all of them at once against brute force in {@link SchedulesTest}. */
@@ -321,7 +320,11 @@ class LocksTest {
         for (int i = 0; i < 10_000; i++) {
             send(ALICE, acquire("B", "waiter " + i));
         }
-        LockReply reply = assertTimeout(Duration.ofSeconds(10), () -> send(ALICE, acquire("B", "x")));
+        CountedReads counted = new CountedReads(state, new AtomicLong());
+        locks = new Locks(LockLimits.DEFAULTS);
+        locks.open(counted);
+        LockReply reply = send(ALICE, acquire("B", "x"));
+        assertThat(counted.entries()).as("a few reads for each waiter").hasValueBetween(10_000, 200_000);
         assertThat(reply).isInstanceOfSatisfying(LockReply.Deadlock.class, found -> assertThat(found.cycle())
                 .hasSize(3));
     }

@@ -1,0 +1,72 @@
+package io.concordat.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.api.StateMachine;
+import io.concordat.config.Limits;
+import io.concordat.services.ServiceCatalog;
+import io.concordat.services.lock.HeldLock;
+import io.concordat.services.lock.LockClient;
+import io.concordat.services.lock.LockOptions;
+import io.concordat.services.lock.LockRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The lock client's promises about time, on the simulator's clock. */
+class LockTimingTest {
+    private static final Duration TTL = Duration.ofSeconds(1);
+
+    private final CrowdedCluster cluster = new CrowdedCluster("raft", 1, Map.of(), new CrowdedCluster.Hosting() {
+        @Override
+        public StateMachine machine(int node, int group, StateMachine usual) {
+            return ServiceCatalog.onClassPath().mount(List.of("lock"), Limits.DEFAULTS);
+        }
+    });
+    private final CompletableFuture<Long> lostAt = new CompletableFuture<>();
+    private final LockClient locks;
+    private final HeldLock held;
+
+    LockTimingTest() {
+        cluster.millisUntilReady();
+        locks = new LockClient(cluster.client(0), LockOptions.ofTtl(TTL));
+        held = cluster.await(locks.acquireAsync(LockRequest.exclusive("x")));
+        held.onLost(() -> lostAt.complete(cluster.now()));
+    }
+
+    @Test
+    void aGrantIsSafeForNearlyItsTimeToLive() {
+        assertThat(held.remaining()).isBetween(TTL.minusMillis(200), TTL);
+    }
+
+    @Test
+    void renewalKeepsALockBeyondItsTimeToLive() {
+        cluster.pass(5 * TTL.toMillis());
+
+        assertThat(lostAt).isNotDone();
+        assertThat(held.isHeld()).isTrue();
+        assertThat(cluster.await(
+                        locks.tryAcquireAsync(LockRequest.exclusive("x").within(Duration.ZERO))))
+                .isEmpty();
+    }
+
+    @Test
+    void aTimedWaitEndsAtItsLimit() {
+        var attempt = locks.tryAcquireAsync(LockRequest.exclusive("x").within(Duration.ofMillis(300)));
+
+        assertThat(cluster.millisUntil("the wait ends", attempt::isDone)).isBetween(300L, 500L);
+        assertThat(attempt.join()).isEmpty();
+    }
+
+    @Test
+    void lossIsReportedBeforeTheLeaseIsOver() {
+        long crashedAt = cluster.now();
+        cluster.members.forEach(CrowdedCluster.Member::crash);
+
+        assertThat(cluster.await(lostAt)).isBetween(crashedAt, crashedAt + TTL.toNanos());
+        assertThat(held.isHeld()).isFalse();
+        assertThat(held.remaining()).isZero();
+    }
+}
