@@ -257,8 +257,10 @@ class ClusterTest {
         assertThat(whenAvailable(() -> restarted.range("key: 'k' serializable: true")))
                 .endsWith("count: 1");
         assertThat(lock.nextText()).as("a lock waits for the next leader").contains("key: 'lock/");
-        client.grant(1, 2);
-        restarted.put("key: 'k' lease: 1");
+        // On a slow machine the lease may end before the put, which then changes nothing.
+        do {
+            client.grant(1, 2);
+        } while (restarted.put("key: 'k' lease: 1").contains("lease not found"));
         assertThat(patient.nextText()).contains("mod_revision: 4");
         assertThat(patient.nextText()).contains("type: DELETE");
     }

@@ -3,7 +3,6 @@ package io.concordat.node;
 import static io.concordat.node.Eventually.eventually;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,17 +27,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Locks from a program's side, on an embedded node. */
+/** Locks from a program's side, on an embedded node. The simulator's {@code LockTimingTest} checks their times. */
 @Tag("slow")
 class LockClientTest {
     private final Node node = started();
-    private final LockClient locks = LockClient.of(node.group("main"), LockOptions.DEFAULTS);
+    private final LockClient locks = LockClient.of(node.group("main"), PatientLocks.OPTIONS);
 
     private static Node started() {
         try {
@@ -63,12 +61,12 @@ class LockClientTest {
     @Test
     void theReadmesLinesRun() {
         FencedResource<List<String>> store = new FencedResource<>(new ArrayList<>());
-        try (HeldLock held = locks.acquire("orders/42", ofSeconds(5))) {
+        try (HeldLock held = locks.acquire("orders/42", ofSeconds(60))) {
             store.use(held.fence(), rows -> rows.add("paid"));
             assertThat(held.isHeld()).isTrue();
-            assertThat(held.remaining()).isBetween(ofSeconds(8), ofSeconds(10));
+            assertThat(held.remaining()).isBetween(Duration.ofMinutes(55), Duration.ofHours(1));
         }
-        try (LockClient other = another(LockOptions.DEFAULTS);
+        try (LockClient other = another(PatientLocks.OPTIONS);
                 HeldLock next = other.acquire("orders/42")) {
             store.use(next.fence(), rows -> rows.add("sent"));
             assertThatThrownBy(() -> store.use(next.fence() - 1, rows -> rows.add("late")))
@@ -103,7 +101,9 @@ class LockClientTest {
                         .set("limits.session-life-seconds", "60")
                         .host("main", ServiceCatalog.onClassPath().mount(List.of("lock"), Limits.DEFAULTS))
                         .start();
-                LockClient fitting = LockClient.of(shortLived.group("main"), LockOptions.ofTtl(ofSeconds(30)))) {
+                LockClient fitting = LockClient.of(
+                        shortLived.group("main"),
+                        LockOptions.ofTtl(ofSeconds(30)).withTimeout(ofSeconds(60)))) {
             assertThat(fitting.acquire("x").remaining()).isLessThan(ofSeconds(30));
             LockOptions longer = LockOptions.ofTtl(ofSeconds(300));
             assertThatThrownBy(() -> LockClient.of(shortLived.group("main"), longer))
@@ -121,18 +121,15 @@ class LockClientTest {
         CompletableFuture<HeldLock> late = hasty.acquireAsync(LockRequest.exclusive("x"));
         hasty.close();
         first.close();
-        assertThat(late).failsWithin(5, SECONDS);
-        assertThat(locks.tryAcquire("x", ofSeconds(5))).isPresent();
+        assertThat(late).failsWithin(60, SECONDS);
+        assertThat(locks.tryAcquire("x", ofSeconds(60))).isPresent();
     }
 
     @Test
     void whatIsHeldIsBusyForOthersAndReentrantForItsThread() {
-        try (LockClient other = another(LockOptions.DEFAULTS);
+        try (LockClient other = another(PatientLocks.OPTIONS);
                 HeldLock held = locks.acquire("x")) {
             assertThat(other.tryAcquire("x")).isEmpty();
-            long began = System.nanoTime();
-            assertThat(other.tryAcquire("x", ofMillis(300))).isEmpty();
-            assertThat(System.nanoTime() - began).isBetween(250_000_000L, 3_000_000_000L);
             try (HeldLock again = locks.acquire("x")) {
                 assertThat(again.fence()).isEqualTo(held.fence());
                 assertThat(again.holds()).isEqualTo(2);
@@ -154,11 +151,11 @@ class LockClientTest {
         }
         awaitWaiting("x", 4);
         held.close();
-        HeldLock second = writer.get(5, SECONDS);
+        HeldLock second = writer.get(60, SECONDS);
         assertThat(readers).noneMatch(CompletableFuture::isDone);
         second.close();
         for (CompletableFuture<HeldLock> reader : readers) {
-            assertThat(reader.get(5, SECONDS).fence()).isGreaterThan(second.fence());
+            assertThat(reader.get(60, SECONDS).fence()).isGreaterThan(second.fence());
         }
     }
 
@@ -182,8 +179,8 @@ class LockClientTest {
 
     @Test
     void theVictimOfADeadlockGetsTheCycle() throws Exception {
-        HeldLock ax = locks.acquireAsync(LockRequest.exclusive("x").as("a")).get(5, SECONDS);
-        locks.acquireAsync(LockRequest.exclusive("y").as("b")).get(5, SECONDS);
+        HeldLock ax = locks.acquireAsync(LockRequest.exclusive("x").as("a")).get(60, SECONDS);
+        locks.acquireAsync(LockRequest.exclusive("y").as("b")).get(60, SECONDS);
         CompletableFuture<HeldLock> ay =
                 locks.acquireAsync(LockRequest.exclusive("y").as("a"));
         awaitWaiting("y", 1);
@@ -197,35 +194,6 @@ class LockClientTest {
                 });
         assertThat(ay).isNotDone();
         assertThat(ax.isHeld()).isTrue();
-    }
-
-    @Test
-    void renewalKeepsItBeyondItsTimeToLive() throws Exception {
-        LockOptions shortLease = LockOptions.ofTtl(ofSeconds(1)).withRenewal(ofMillis(200), 5, ofMillis(20));
-        try (LockClient other = another(shortLease);
-                HeldLock held = other.acquire("x")) {
-            CountDownLatch lost = new CountDownLatch(1);
-            held.onLost(lost::countDown);
-            assertThat(lost.await(2_000, MILLISECONDS)).isFalse();
-            assertThat(held.isHeld()).isTrue();
-            assertThat(locks.tryAcquire("x")).isEmpty();
-        }
-    }
-
-    @Test
-    void lossIsReportedBeforeTheLeaseIsOver() throws Exception {
-        LockOptions shortLived = LockOptions.ofTtl(ofSeconds(1));
-        LockClient other = another(shortLived);
-        HeldLock held = other.acquire("x");
-        CountDownLatch lost = new CountDownLatch(1);
-        held.onLost(lost::countDown);
-        long until = System.nanoTime() + held.remaining().toNanos();
-        node.close();
-        assertThat(lost.await(5, SECONDS)).isTrue();
-        // Renewals that were in progress may have moved the end, never beyond a lease from the node's end.
-        assertThat(System.nanoTime()).isLessThan(until + 1_000_000_000L);
-        assertThat(held.isHeld()).isFalse();
-        assertThat(held.remaining()).isZero();
     }
 
     @Test
@@ -266,7 +234,7 @@ class LockClientTest {
             thread.join();
         }
         assertThat(counter[0]).isEqualTo(100);
-        assertThat(lock.tryLock(1, SECONDS)).isTrue();
+        assertThat(lock.tryLock(60, SECONDS)).isTrue();
         lock.unlock();
         assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
     }

@@ -103,7 +103,11 @@ class SettingsChangeTest {
             }
             cluster.stop(2);
             cluster.stop(3);
-            timesOutWith("node 1 has not caught up", 500, cluster::json, "snapshot save --all")
+            timesOutWith(
+                            "no leader has answered, so no snapshot was written",
+                            500,
+                            cluster::json,
+                            "snapshot save --all")
                     .exits(3);
         }
     }
