@@ -5,10 +5,11 @@ package io.concordat.api;
 public interface LeaderTask {
     /**
      * Runs on a thread of its own, which is interrupted when this member no longer leads. It should then return or
-     * throw soon.
+     * throw soon. On this thread, {@link Node#group} never returns a later group with the name of the task's group.
      *
      * @param fence greater than the fence of every earlier leader of the group, and of every earlier run of this task.
      *     Pass it to whatever the task writes to, which should refuse a fence below the greatest it has seen
+     *     from this task. Two tasks of one leader may have different fences
      */
     void run(long fence) throws Exception;
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
+import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -78,7 +79,7 @@ class WhileLeadingTest {
     }
 
     @Test
-    void theTaskOfARemovedGroupReturnsBeforeThatOfItsNamesakeStarts() throws Exception {
+    void theTaskOfARemovedGroupNeitherReachesItsNamesakeNorOverlapsWithItsTask() throws Exception {
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
         Semaphore mayReturn = new Semaphore(0);
         try (TestCluster cluster = tenants()) {
@@ -86,7 +87,8 @@ class WhileLeadingTest {
             node.whileLeadingEach("tenant", tenant -> fence -> {
                 events.add("starts");
                 mayReturn.acquireUninterruptibly();
-                events.add("returns");
+                Outcome late = node.group(tenant).submit(Bytes.EMPTY).join();
+                events.add(late instanceof Outcome.Refused ? "is refused" : "writes");
             });
             assertThat(events.take()).isEqualTo("starts");
             cluster.removeGroups(List.of("acme"));
@@ -101,7 +103,7 @@ class WhileLeadingTest {
             mayReturn.release(2);
 
             assertThat(List.of(events.take(), events.take(), events.take()))
-                    .containsExactly("returns", "starts", "returns");
+                    .containsExactly("is refused", "starts", "writes");
         }
     }
 

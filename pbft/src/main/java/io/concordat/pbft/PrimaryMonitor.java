@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * each view that used up half of it, and halves after 5 T without suspicion. No timer lasts longer than {@link
  * PbftConfig#longestNanos} of real time.
  *
+ * <p><b>An idle group</b> runs no timer, but replaces a silent primary too: its only requests may come from a task that
+ * runs at the primary.
+ *
  * <p>{@link #longestDelayNanos} states what a Byzantine primary can make of this.
  */
 final class PrimaryMonitor {
@@ -30,6 +33,7 @@ final class PrimaryMonitor {
     private static final int SLOWEST_CLOCK = TransitClock.SLOWEST;
     private static final int TIMEOUTS_OF_CALM = 5;
     private static final int TIMEOUTS_OF_SILENCE = 3;
+    private static final int IDLE_BEATS_OF_SILENCE = 12;
     /** After a longer gap between two ticks, messages of the primary may still be queued. */
     private static final long LONGEST_TICK_NANOS = SLOWEST_CLOCK * TICK_NANOS;
     /** A connection can also be reset while its process runs. This is the time to reconnect. */
@@ -51,6 +55,9 @@ final class PrimaryMonitor {
     private long idle;
 
     private long silence;
+
+    /** As {@link #silence}, while nothing is awaited. */
+    private long idleSilence;
 
     /** What the primary owes this member. */
     enum Awaited {
@@ -138,12 +145,24 @@ final class PrimaryMonitor {
         if (before == null || before.heardAt() != seen.heardAt() || seen.awaited() == Awaited.NOTHING) {
             silence = 0;
         }
+        idleSilence =
+                staysSilentWhileIdle(before, seen) ? idleSilence + Math.min(now - tickedAt, config.idleBeatNanos()) : 0;
         tickedAt = now;
         String reason = reason(now, seen);
         if (reason != null || seen.awaited() == Awaited.NEW_VIEW) {
             calmSince = now;
         }
         return reason == null ? null : "its primary, node " + seen.primary() + ", " + reason;
+    }
+
+    /** Without complaints, a member that alone misses the beats would leave its view alone. */
+    private boolean staysSilentWhileIdle(@Nullable Observation before, Observation seen) {
+        return config.complains()
+                && before != null
+                && before.view() == seen.view()
+                && before.heardAt() == seen.heardAt()
+                && seen.awaited() == Awaited.NOTHING
+                && seen.standing() != Standing.ISOLATED;
     }
 
     /** A view that a crash ended early does not show that the patience is too short. */
@@ -197,7 +216,9 @@ final class PrimaryMonitor {
         } else if (now - closedAt.getOrDefault(seen.primary(), now) >= RECONNECT_NANOS) {
             return "has closed its connection";
         } else if (seen.awaited() == Awaited.NOTHING) {
-            return null;
+            long allowed = Math.max(
+                    TIMEOUTS_OF_SILENCE * config.requestNanos(), IDLE_BEATS_OF_SILENCE * config.idleBeatNanos());
+            return idleSilence >= allowed ? "has sent nothing for " + idleSilence / 1_000_000 + " ms" : null;
         } else if (waited >= patience() || now - startedAt >= config.longestNanos()) {
             String what = seen.awaited() == Awaited.NEW_VIEW ? "has not begun the view in " : "let a request wait for ";
             return what + (now - startedAt) / 1_000_000 + " ms";

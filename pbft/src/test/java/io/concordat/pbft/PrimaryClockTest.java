@@ -68,7 +68,11 @@ class PrimaryClockTest {
     void aProposalThatHasWaitedDoesNotSetTheClocksOfBackupsBack() {
         long start = reached();
         propose(5, start);
-        group.pass(60_000);
+        for (int second = 0; second < 60; second++) {
+            group.pass(1_000);
+            // A silent primary would lose its view.
+            List.of(2, 3, 4).forEach(backup -> group.member(backup).protocol.heardFrom(1, group.now));
+        }
         propose(3, start + 60 * SECOND);
         group.lose(f -> f.matches(Phase.PREPARE));
         propose(4, start + 60 * SECOND);

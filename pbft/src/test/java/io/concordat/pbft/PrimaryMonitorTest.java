@@ -2,6 +2,11 @@ package io.concordat.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
+import io.concordat.change.internal.Revisions;
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
 import io.concordat.pbft.PrimaryMonitor.Awaited;
 import io.concordat.pbft.PrimaryMonitor.Observation;
 import io.concordat.pbft.PrimaryMonitor.Standing;
@@ -14,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class PrimaryMonitorTest {
     private static final long MILLI = 1_000_000;
 
-    private final PrimaryMonitor monitor = new PrimaryMonitor(TestSignatures.CONFIG);
+    private final PrimaryMonitor monitor = new PrimaryMonitor(PbftConfig.of(
+            EpochSettings.encode(EpochStart.PLAIN.withRevision(Revisions.NEWEST), Settings.NONE), Limits.DEFAULTS));
     private long now = -5_000;
     private long view;
     private long round;
@@ -142,6 +148,25 @@ class PrimaryMonitorTest {
         now += 50;
         assertThat(tick(Awaited.NOTHING)).contains("closed");
         monitor.connected(1);
+        assertThat(tick(Awaited.NOTHING)).isNull();
+    }
+
+    @Test
+    void anIdleMemberSuspectsASilentPrimaryButCountsNeitherItsOwnPauseNorItsIsolation() {
+        tickMillis = 500;
+        silent = true;
+        standing = Standing.ISOLATED;
+        for (int beat = 0; beat < 100; beat++) {
+            assertThat(tick(Awaited.NOTHING)).isNull();
+        }
+        standing = Standing.CURRENT;
+        now += 60_000;
+        for (int beat = 1; beat < 12; beat++) {
+            assertThat(tick(Awaited.NOTHING)).isNull();
+        }
+        assertThat(tick(Awaited.NOTHING)).endsWith("has sent nothing for 6000 ms");
+
+        silent = false;
         assertThat(tick(Awaited.NOTHING)).isNull();
     }
 

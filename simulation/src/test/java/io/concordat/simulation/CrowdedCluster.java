@@ -164,7 +164,7 @@ final class CrowdedCluster {
         return awake.size();
     }
 
-    private Set<Integer> groupsThatSend(long millis) {
+    Set<Integer> groupsThatSend(long millis) {
         Set<Integer> awake = new TreeSet<>();
         world.network.observe((from, to, frame) -> {
             if (frame.kind() == Frame.Kind.PEER && frame.group() >= 0 && frame.group() < groups) {

@@ -122,7 +122,7 @@ public final class Quiescence {
             } else if (node == leader) {
                 return AgreeingVoters.TOO_FEW;
             } else {
-                oneDiffers |= context.incarnations().connection(node) != null;
+                oneDiffers |= context.incarnations().connection(node) != null && !doesWithout(node);
             }
         }
         boolean quorum = voters - equal <= FaultModel.of(context.everyMember()).tolerated(voters);
@@ -130,6 +130,14 @@ public final class Quiescence {
             return AgreeingVoters.TOO_FEW;
         }
         return oneDiffers ? AgreeingVoters.QUORUM : AgreeingVoters.ALL;
+    }
+
+    /**
+     * Under PBFT, groups that stayed awake for a frozen voter would use up the turns, which the groups need that have
+     * it as their primary. Under Raft, those come first anyway.
+     */
+    private boolean doesWithout(int node) {
+        return context.everyMember() && !needsAll && heartbeats.doWithout(node);
     }
 
     private long hash() {

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,9 @@ public final class SharedHeartbeats {
     private final PeerIncarnations incarnations;
     private final GroupContext context;
     private final AtomicInteger unansweredLoops = new AtomicInteger();
+
+    /** Peers that have fallen silent and have sent no frame since, with whether a group has done without them. */
+    private final Map<Integer, Boolean> silent = new ConcurrentSkipListMap<>();
 
     // All under this.
     private final SortedMap<Integer, QuiescentGroup> own = new TreeMap<>();
@@ -101,8 +106,20 @@ public final class SharedHeartbeats {
         return reports;
     }
 
+    /** Whether {@code node} has fallen silent, as a frozen process does. If so, its next frame wakes all groups. */
+    boolean doWithout(int node) {
+        return silent.replace(node, true) != null;
+    }
+
+    private synchronized void wakeAll() {
+        own.values().forEach(group -> group.disturb(ranAt));
+    }
+
     /** On an I/O thread. Returns false if the frame is no shared heartbeat. */
     public boolean received(int node, Frame frame) {
+        if (!silent.isEmpty() && Objects.equals(silent.remove(node), true)) {
+            wakeAll();
+        }
         if (frame.group() != SharedHeartbeat.GROUP) {
             return false;
         }
@@ -189,11 +206,12 @@ public final class SharedHeartbeats {
     private synchronized List<Loop> watch() {
         long now = now();
         if (now - ranAt > 2 * periodNanos) {
-            own.values().forEach(group -> group.disturb(ranAt));
+            wakeAll();
         }
         ranAt = now;
         for (int node : new ArrayList<>(peers.keySet())) {
             if (now - Objects.requireNonNull(peers.get(node)).heardAt > patienceNanos()) {
+                silent.putIfAbsent(node, false);
                 disconnected(node);
             }
         }

@@ -111,6 +111,9 @@ public abstract class HostedNode implements Node, MemberIdentity {
 
     /** Lets the node's {@code client} of a group read this member. */
     protected final Group withOwnMember(ClientGroup client) {
+        if (jobs.callerLeadsNamesakeOf(client.name(), client.client().group())) {
+            return new RemovedGroupView(client.name());
+        }
         ClientGroup known = views.get(client.client().group());
         return known == null ? newView(client) : known;
     }

@@ -29,6 +29,10 @@ public final class LeaderJobs implements AutoCloseable {
     private final ReplicaHost host;
     private final Supplier<Configuration> configuration;
 
+    /** Set on the thread of a run, which ends with it. */
+    @SuppressWarnings("ThreadLocalUsage") // each node of a process has its own groups
+    private final ThreadLocal<GroupDefinition> led = new ThreadLocal<>();
+
     // Guarded by this.
     private final List<Order> orders = new ArrayList<>();
     private boolean closed;
@@ -106,12 +110,21 @@ public final class LeaderJobs implements AutoCloseable {
     private LeaderJob start(Order order, GroupDefinition group) {
         LeaderJob job = new LeaderJob(
                 group.name(),
-                fence -> order.tasks.apply(group.name()).run(fence),
+                fence -> {
+                    led.set(group);
+                    order.tasks.apply(group.name()).run(fence);
+                },
                 order.loader,
                 (began, ended) -> host.claimLeadership(group.id(), began, ended),
                 LeaderJobs::later);
         job.start();
         return job;
+    }
+
+    /** Whether this thread runs the task of a group that had {@code name} before the group {@code number}. */
+    boolean callerLeadsNamesakeOf(String name, int number) {
+        GroupDefinition own = led.get();
+        return own != null && own.id() != number && own.name().equals(name);
     }
 
     private static void later(Duration delay, Runnable task) {
