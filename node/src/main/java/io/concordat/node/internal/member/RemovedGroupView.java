@@ -3,6 +3,7 @@ package io.concordat.node.internal.member;
 import io.concordat.api.Changes;
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
+import io.concordat.api.OutcomeException;
 import io.concordat.api.Subscription;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.RemovedGroup;
@@ -26,6 +27,11 @@ record RemovedGroupView(String name) implements Group {
     @Override
     public CompletableFuture<Outcome> queryStale(Bytes query, long position) {
         return refused();
+    }
+
+    @Override
+    public long submitAll(Iterable<Bytes> commands, Consumer<Outcome> outcomes) {
+        throw new OutcomeException(RemovedGroup.refusal(name));
     }
 
     @Override
