@@ -20,7 +20,9 @@ import io.concordat.client.ClusterChanges;
 import io.concordat.client.MemberAddress;
 import io.concordat.config.Settings;
 import io.concordat.config.internal.FaultModel;
+import io.concordat.config.internal.HostSettings;
 import io.concordat.error.ErrorCode;
+import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
@@ -34,10 +36,12 @@ import io.concordat.node.internal.local.TestMember;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.Protocols;
 import io.concordat.runtime.ThreadRuntime;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -56,6 +60,8 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A whole cluster inside a unit test: real replicas, in memory, without ports and files.
@@ -76,6 +82,7 @@ import java.util.function.UnaryOperator;
  * <p>Thread-safe. For crashes, lost messages and many seeds use the simulator, {@code concordat-simulation}.
  */
 public final class TestCluster implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TestCluster.class);
     private static final Duration ELECTION = Duration.ofSeconds(20);
     private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
@@ -119,7 +126,6 @@ public final class TestCluster implements AutoCloseable {
 
     /** Describes a cluster, then starts it. */
     public static final class Builder {
-        private final String protocol;
         private final int members;
         private final SortedMap<String, IntFunction<Supplier<StateMachine>>> machines = new TreeMap<>();
         private final SortedMap<String, String> settings = new TreeMap<>();
@@ -131,7 +137,7 @@ public final class TestCluster implements AutoCloseable {
             if (members < 1 || members > 63) {
                 throw new IllegalArgumentException("a cluster has 1 to 63 members, not " + members);
             }
-            this.protocol = protocol;
+            settings.put("protocol", protocol);
             this.members = members;
         }
 
@@ -149,10 +155,8 @@ public final class TestCluster implements AutoCloseable {
          * after the cluster, and returns the supplier of the machines that use it.
          */
         public Builder hostPerMember(String name, IntFunction<Supplier<StateMachine>> members) {
+            replace(name);
             machines.put(name, members);
-            if (name.equals("main")) {
-                services = List.of();
-            }
             return this;
         }
 
@@ -167,15 +171,34 @@ public final class TestCluster implements AutoCloseable {
 
         /** Mounts services as the group {@code main}: {@code services("counter", "lock", "limiter")}. */
         public Builder services(String... names) {
-            machines.remove("main");
+            replace("main");
             services = List.copyOf(new TreeSet<>(List.of(names)));
             return this;
         }
 
-        /** A setting by its name in {@code concordat config docs}. */
+        private void replace(String group) {
+            boolean hadServices = group.equals("main") && !services.isEmpty();
+            if (machines.remove(group) != null || hadServices) {
+                LOG.warn(
+                        "The group {} is defined twice, and only the last call counts. Name all services in one call,"
+                                + " and add versions of a machine with deploy.",
+                        group);
+            }
+            if (hadServices) {
+                services = List.of();
+            }
+        }
+
+        /**
+         * A setting by its name in {@code concordat config docs}. {@code protocol} replaces the builder's protocol, and
+         * {@code services} adds to those of {@link #services}. A setting without an effect logs a warning at the start.
+         */
         public Builder set(String key, String value) {
             try {
                 ConfigKeys.named(key).check(value);
+                if (key.equals("protocol")) {
+                    Protocols.named(ClusterFile.protocolName(value));
+                }
             } catch (ConfigRefused e) {
                 throw e.asIllegalArgument();
             }
@@ -191,12 +214,17 @@ public final class TestCluster implements AutoCloseable {
 
         /** Starts all members. Returns at once: calls wait for the first leader. */
         public TestCluster start() {
-            if (machines.isEmpty() && services.isEmpty() && types.isEmpty()) {
+            settings.keySet().forEach(this::warnIfUnused);
+            Set<String> mounted = new TreeSet<>(services);
+            if (!machines.containsKey("main")) {
+                mounted.addAll(listed("services"));
+            }
+            if (machines.isEmpty() && mounted.isEmpty() && types.isEmpty()) {
                 throw new IllegalStateException("nothing to replicate: mount a state machine with host(name, machine)");
             }
             List<GroupEntry> groups = new ArrayList<>();
-            if (!services.isEmpty() || machines.isEmpty()) {
-                groups.add(new GroupEntry(0, "main", services.isEmpty() ? List.of("counter") : services));
+            if (!mounted.isEmpty() || machines.isEmpty()) {
+                groups.add(new GroupEntry(0, "main", mounted.isEmpty() ? List.of("counter") : List.copyOf(mounted)));
             }
             machines.keySet().forEach(name -> groups.add(new GroupEntry(groups.size(), name, List.of())));
             LocalCluster cluster = LocalCluster.create(members, groups);
@@ -204,6 +232,7 @@ public final class TestCluster implements AutoCloseable {
             types.forEach((type, versions) -> program.merge(type, member -> versions, (group, same) -> {
                 throw new IllegalStateException("'" + type + "' is hosted as a group and as a type");
             }));
+            String protocol = ClusterFile.protocolName(ConfigKeys.text(Settings.of(settings), "protocol"));
             TestCluster started = new TestCluster(
                     LocalSetup.of(cluster, protocol, Settings.of(GroupLimits.expanded(settings, Settings.NONE))),
                     program);
@@ -217,6 +246,23 @@ public final class TestCluster implements AutoCloseable {
             }
             started.comparesAtClose.set(!statesMayDiffer);
             return started;
+        }
+
+        private List<String> listed(String key) {
+            return Arrays.stream(settings.getOrDefault(key, "").split(","))
+                    .map(String::strip)
+                    .filter(name -> !name.isEmpty())
+                    .toList();
+        }
+
+        private void warnIfUnused(String key) {
+            if (HostSettings.includes(key)) {
+                LOG.warn("{} has no effect: a TestCluster always signs, and has no ports, files or processes.", key);
+            } else if (key.equals("services") && machines.containsKey("main")) {
+                LOG.warn("services has no effect, because a machine is hosted as the group main.");
+            } else if (key.equals("groups") && !machines.keySet().containsAll(listed(key))) {
+                LOG.warn("groups has no effect in a new TestCluster. Call host(name, machine) for each group.");
+            }
         }
     }
 
@@ -257,6 +303,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     public <Q, R> TypedGroup<Q, R> group(String name, Codec.Pair<Q, R> codec) {
+        diagnosis(name).decodeWith(codec);
         return new TypedGroup<>(group(name), codec);
     }
 

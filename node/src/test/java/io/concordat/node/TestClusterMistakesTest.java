@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
+import io.concordat.api.KeyCodec;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Node;
 import io.concordat.api.Query;
+import io.concordat.api.SortedStateMap;
 import io.concordat.api.StateMap;
 import io.concordat.api.TypedGroup;
 import io.concordat.api.TypedStateMachine;
@@ -15,6 +17,8 @@ import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a unit test learns about the mistakes of its state machine. */
 @Tag("slow")
@@ -49,6 +53,50 @@ class TestClusterMistakesTest {
         @Override
         protected String answer(String key, Query context) {
             return notes.get(key);
+        }
+    }
+
+    /** Stores a number that differs between members under each positive command, and replies with it. */
+    private static final class Numbers extends TypedStateMachine<Long, Long> {
+        static final Codec.Pair<Long, Long> BINARY = new Codec.Pair<>(KeyCodec.LONG, KeyCodec.LONG);
+
+        private final long own;
+        private SortedStateMap<Long, Long> numbers;
+
+        Numbers(long own) {
+            super(BINARY);
+            this.own = own;
+        }
+
+        @Override
+        public void open(KeyedState state) {
+            numbers = StateMap.sorted(state, "numbers", KeyCodec.LONG, KeyCodec.LONG);
+        }
+
+        @Override
+        protected Long execute(Long command, Command context) {
+            if (command > 0) {
+                numbers.put(command, own);
+            }
+            return own;
+        }
+
+        @Override
+        protected Long answer(Long query, Query context) {
+            return own;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"7|, '7': key '7' of map 'numbers' is", "-7|, '-7', is"})
+    void aDifferenceShowsDecodedValues(long command, String call) {
+        try (TestCluster cluster = TestCluster.raft(2)
+                .hostPerMember("g", member -> () -> new Numbers(200L + member))
+                .start()) {
+            cluster.group("g", Numbers.BINARY).submit(command).join();
+            assertThatThrownBy(cluster::close).hasMessageContainingAll(call, "'201' on member 1", "'202' on member 2");
         }
     }
 

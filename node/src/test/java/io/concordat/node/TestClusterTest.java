@@ -36,6 +36,21 @@ class TestClusterTest {
     }
 
     @Test
+    void settingsChooseTheProtocolAndTheServices() {
+        try (TestCluster cluster = TestCluster.raft(4)
+                .services("lock")
+                .set("protocol", "pbft")
+                .set("services", "counter")
+                .start()) {
+            assertThat(cluster.configuration().roster().protocol()).isEqualTo("pbft");
+            assertThat(cluster.configuration().groups().get(0).services()).containsExactly("counter", "lock");
+        }
+        assertThatThrownBy(() -> TestCluster.raft(3).set("protocol", "paxos"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("paxos", "pbft");
+    }
+
+    @Test
     void servicesAreMountedByName() throws Exception {
         try (TestCluster cluster =
                 TestCluster.raft(3).services("counter", "lock").start()) {
