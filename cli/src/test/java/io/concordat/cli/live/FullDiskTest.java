@@ -151,6 +151,8 @@ class FullDiskTest {
                     .as("a follower whose disk is full lags, and does not fall")
                     .isIn(0, 3, 4);
             Files.delete(filler);
+            // The leader would answer the read too, but this command waits until every member has caught up.
+            cluster.json("snapshot save --all --timeout 30s").exits(0);
             assertThat(cluster.json("counter get x --from 1 --timeout 30s")
                             .exits(0)
                             .object())
