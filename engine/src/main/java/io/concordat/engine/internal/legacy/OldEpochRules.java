@@ -29,6 +29,11 @@ public enum OldEpochRules implements FourthRevisionRules {
         return revision > 2;
     }
 
+    /** Before a large state gets a snapshot. An import, in which each command adds an entry, never gets that far. */
+    public static boolean waitsForACommandPerEntry(int revision) {
+        return revision < 6;
+    }
+
     /** Members that know only revision 3 can enter an epoch with its base, but with no later snapshot. */
     public static boolean needsBase(int revision) {
         return revision < 4;

@@ -2,7 +2,9 @@ package io.concordat.engine.internal.snapshot;
 
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.TreeState;
 
@@ -17,11 +19,16 @@ public final class SnapshotSchedule {
     private final long everyBytes;
     private final long everyCommands;
     private final int stride;
+    private final int entriesPerCommand;
     private Pace pace;
 
     /** {@code stride}: one that is due waits for the next multiple of this index. */
     public SnapshotSchedule(Settings settings, int stride, Pace since) {
         this.stride = stride;
+        this.entriesPerCommand = OldEpochRules.waitsForACommandPerEntry(
+                        EpochSettings.decode(settings).revision())
+                ? 1
+                : 2;
         this.everyBytes = settings.bytes("snapshot.every-bytes", "64MiB");
         this.everyCommands = settings.number("snapshot.every-commands", 200_000, 1, Long.MAX_VALUE);
         this.pace = since;
@@ -40,7 +47,7 @@ public final class SnapshotSchedule {
         boolean enough = pace.bytes() >= everyBytes || pace.commands() >= everyCommands;
         if (state instanceof TreeState tree && tree.bytes() > LARGE_BYTES) {
             // A snapshot reads the whole state. This bounds its share of the cost of a write, and of a restart.
-            enough = enough && (pace.bytes() >= tree.bytes() || pace.commands() >= tree.count());
+            enough = enough && (pace.bytes() >= tree.bytes() || pace.commands() >= tree.count() / entriesPerCommand);
         }
         boolean due = enough && entry.index() % stride == 0;
         pace = due ? Pace.NONE : pace;

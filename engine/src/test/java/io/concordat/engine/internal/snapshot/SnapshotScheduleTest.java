@@ -6,6 +6,8 @@ import io.concordat.batch.Batch;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
 import io.concordat.engine.internal.state.FrozenState;
@@ -18,13 +20,14 @@ import org.junit.jupiter.api.Test;
 
 /** When snapshots are due. */
 class SnapshotScheduleTest {
+    private static final Settings OFTEN = Settings.of(Map.of("snapshot.every-bytes", "1"));
+
     private static List<Long> due(int stride, Pace since) {
         return due(stride, since, TreeState.EMPTY);
     }
 
     private static List<Long> due(int stride, Pace since, FrozenState state) {
-        SnapshotSchedule schedule =
-                new SnapshotSchedule(Settings.of(Map.of("snapshot.every-bytes", "1")), stride, since);
+        SnapshotSchedule schedule = new SnapshotSchedule(OFTEN, stride, since);
         List<Long> indexes = new ArrayList<>();
         for (long index = 1; index <= 20; index++) {
             if (schedule.executed(new LogEntry(0, Hash.ZERO, Batch.of(index, index, 0, List.of())), state)) {
@@ -41,7 +44,7 @@ class SnapshotScheduleTest {
     }
 
     @Test
-    void aLargeStateWaitsUntilTheLogIsAsLargeOrHasACommandForEachEntry() {
+    void aLargeStateWaitsUntilTheLogIsAsLargeOrHasEnoughCommandsForItsEntries() {
         MerkleState state = new MerkleState(TreeState.EMPTY);
         Bytes value = Bytes.wrap(new byte[1 << 20]);
         for (int i = 0; i < 17; i++) {
@@ -52,6 +55,13 @@ class SnapshotScheduleTest {
         assertThat(due(1, new Pace(16 << 20, 16), large)).isEmpty();
         assertThat(due(1, new Pace(large.bytes(), 0), large)).containsExactly(1L);
         assertThat(due(1, new Pace(0, 17), large)).containsExactly(1L);
+
+        Settings sixth = EpochSettings.encode(EpochStart.PLAIN.withRevision(6), OFTEN);
+        LogEntry entry = new LogEntry(0, Hash.ZERO, Batch.of(1, 1, 0, List.of()));
+        assertThat(new SnapshotSchedule(sixth, 1, new Pace(0, 7)).executed(entry, large))
+                .isFalse();
+        assertThat(new SnapshotSchedule(sixth, 1, new Pace(0, 8)).executed(entry, large))
+                .isTrue();
     }
 
     @Test
