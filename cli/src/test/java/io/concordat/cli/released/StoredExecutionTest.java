@@ -16,9 +16,16 @@ import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.QuotaRules;
+import io.concordat.engine.internal.legacy.FlatQuota;
+import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.engine.internal.state.TreeState;
+import io.concordat.files.BackupFile;
 import io.concordat.files.ConfigKeys;
+import io.concordat.node.internal.restore.BackupSnapshots;
 import io.concordat.services.ServiceCatalog;
 import java.io.IOException;
 import java.io.InputStream;
@@ -115,6 +122,36 @@ class StoredExecutionTest {
                     .isEqualTo(steady.freeze().root())
                     .isNotEqualTo(step.root());
         }
+    }
+
+    @Test
+    void theUseThatABackupHasStoredIsConvertedToTheNewCharges() throws Exception {
+        FrozenGroup saved;
+        try (BackupFile backup = BackupFile.open(Sample.STORED.resolve("0.5/pbft.backup"))) {
+            saved = new BackupSnapshots(backup)
+                    .of(backup.configuration().groups().get(0))
+                    .load();
+        }
+        Settings rules = EpochSettings.encode(EpochStart.PLAIN.withRevision(6), Settings.NONE);
+        GroupMachine machine = open(new MerkleState(saved.view()), rules, List.of("counter"));
+        machine.apply(LogChain.append(Hash.ZERO, 0, Batch.of(saved.index() + 1, 0, 0, List.of()), CONTEXT));
+
+        MerkleState ofServices = new MerkleState(TreeState.EMPTY);
+        saved.view().scan(Bytes.wrap(new byte[] {1}), Bytes.EMPTY, (key, value) -> {
+            ofServices.put(key, value);
+            return true;
+        });
+        assertThat(storedUse(saved.view(), FlatQuota.RULES)).isEqualTo(ofServices.flatBytes());
+        assertThat(storedUse(machine.keyed(), FlatQuota.RULES)).isZero();
+        assertThat(storedUse(machine.keyed(), QuotaRules.PRESENT))
+                .isEqualTo(ofServices.bytes())
+                .isLessThan(ofServices.flatBytes());
+    }
+
+    private static long storedUse(FrozenState state, QuotaRules rules) {
+        List<Long> uses = new ArrayList<>();
+        state.scan(rules.usePrefix(), Bytes.EMPTY, (client, use) -> uses.add(use.u64(0)));
+        return uses.stream().mapToLong(Long::longValue).sum();
     }
 
     /** Release 0.3 has executed such a command, and 0.4 with its Jackson has refused it. */

@@ -67,7 +67,8 @@ public record GroupLimits(long state, long perClient) {
         if (all.containsKey(STATE) && before.hasUsualShare()) {
             long state = usual(Settings.of(all)).state;
             long half = Math.max(LEAST, state / 2);
-            if (state != before.state && (half > before.perClient || !before.hasDefaultShare())) {
+            boolean rises = state > before.state && half > before.perClient;
+            if (rises || (state < before.state && !before.hasDefaultShare())) {
                 all.putIfAbsent(PER_CLIENT, ByteSizes.exact(half));
             }
         }
@@ -149,7 +150,10 @@ public record GroupLimits(long state, long perClient) {
         long share = before.isHalved() ? Math.max(LEAST, state / 2) : before.scaledTo(state).perClient;
         TreeMap<String, String> values = new TreeMap<>(next.settings().values());
         values.put(STATE, ByteSizes.exact(state));
-        values.put(PER_CLIENT, ByteSizes.exact(share));
+        // A share above the whole state still means all of it, and a default that stays can follow the state later.
+        if (before.perClient <= before.state) {
+            values.put(PER_CLIENT, ByteSizes.exact(share));
+        }
         return next.withSettings(Settings.of(values));
     }
 }

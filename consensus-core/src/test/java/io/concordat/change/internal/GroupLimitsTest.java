@@ -82,6 +82,7 @@ class GroupLimitsTest {
         "16MiB, 128MiB, 1GiB, 512MiB",
         "1GiB, 512MiB, 600MiB, 300MiB",
         "256MiB, 128MiB, 64MiB,",
+        "1GiB, 128MiB, 600MiB,",
         "256MiB, 10MiB, 1GiB,"
     })
     void onlyAUsualShareFollowsTheState(String state, String share, String chosen, String following) {

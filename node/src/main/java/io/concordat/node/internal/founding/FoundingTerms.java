@@ -64,6 +64,7 @@ public final class FoundingTerms {
         Settings canonical = ConfigKeys.explicit(Settings.of(agreed));
         agreed.replaceAll(
                 (key, value) -> ConfigKeys.OUTSIDE_SETTINGS.contains(key) ? sorted(value) : canonical.text(key, value));
+        InitialLimits.heapFor(agreed).forEach((key, value) -> own.putIfAbsent(key, value));
         InitialLimits.addToNode(own);
         checkFounders();
         checkSettings();
