@@ -68,7 +68,7 @@ final class TreeNode {
         return high;
     }
 
-    private boolean holds(int position, Bytes key) {
+    boolean holds(int position, Bytes key) {
         return position >= 0 && Entries.compare(entries[position], key) == 0;
     }
 
@@ -82,29 +82,9 @@ final class TreeNode {
         return at.holds(position, key) ? at.entries[position] : null;
     }
 
-    /** For the top of a tree: where the entry of {@code key} is, or {@link #NO_PATH}. */
-    long pathTo(Bytes key) {
-        TreeNode at = this;
-        long path = 0;
-        int shift = TOP_OF_PATH;
-        while (at.children != null) {
-            int position = Math.max(0, at.floor(key));
-            path |= (long) position << shift;
-            shift -= 4;
-            at = at.children[position];
-        }
-        int position = at.floor(key);
-        return at.holds(position, key) ? path | ((long) position << shift) : NO_PATH;
-    }
-
-    /** For the top of a tree: the entry at a path. */
-    Object at(long path) {
-        TreeNode at = this;
-        int depth = 0;
-        while (at.children != null) {
-            at = at.children[position(path, depth++)];
-        }
-        return at.entries[position(path, depth)];
+    /** The part of a path that names a position at {@code depth}. */
+    static long step(int position, int depth) {
+        return (long) position << (TOP_OF_PATH - 4 * depth);
     }
 
     private static int position(long path, int depth) {

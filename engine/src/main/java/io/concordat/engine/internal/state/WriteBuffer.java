@@ -3,7 +3,9 @@ package io.concordat.engine.internal.state;
 import io.concordat.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +19,11 @@ final class WriteBuffer {
     private static final int RECENT = 128;
 
     private final TreeState base;
+    private final TreeSearch search;
     /** Of the keys that the tree has, by their paths, which compare faster than keys and have the same order. */
     private final TreeMap<Long, Write> stored = new TreeMap<>();
 
-    private final TreeMap<Bytes, Write> absent = new TreeMap<>();
+    private final Map<Bytes, Write> absent = new LinkedHashMap<>();
     private final List<Write> sinceMark = new ArrayList<>();
     /** By the hash of their keys. A write follows a read of its key, and a batch often has a key several times. */
     private final @Nullable Write[] recent = new Write[RECENT];
@@ -56,6 +59,7 @@ final class WriteBuffer {
 
     WriteBuffer(TreeState base) {
         this.base = base;
+        this.search = new TreeSearch(base.top);
         this.heapBytes = base.heapBytes();
         this.heapBytesAtMark = heapBytes;
         this.flatBytes = base.flatBytes();
@@ -74,10 +78,11 @@ final class WriteBuffer {
         if (last != null && last.key.equals(key)) {
             return last;
         }
-        long path = base.top.pathTo(key);
-        Write found = path == TreeNode.NO_PATH ? absent.get(key) : stored.get(path);
+        Object original = search.find(key);
+        long path = original == null ? TreeNode.NO_PATH : search.path();
+        Write found = original == null ? absent.get(key) : stored.get(path);
         if (found == null) {
-            Object original = path == TreeNode.NO_PATH ? null : base.top.at(path);
+
             found = new Write(original == null ? Bytes.wrap(key.toArray()) : Entries.key(original), path, original);
         }
         recent[slot] = found;
