@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.session.Sequence;
+import io.concordat.client.internal.session.SharedSession;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import java.util.ArrayDeque;
@@ -64,6 +66,19 @@ class NextSessionTest {
         send("3");
         assertThat(executeAll()).containsExactly("2", "3");
         ClientFixture.assertRefused(first, "SESSION_UNKNOWN");
+    }
+
+    @Test
+    void aSequenceEndsWithACommandThatCannotMoveAgain() {
+        SharedSession session = new SharedSession(client.core.context, client.core.sessions, () -> ClientFixture.TTL);
+        Sequence sequence = new Sequence();
+        CompletableFuture<Outcome> first = session.submit(sequence, Bytes.utf8("1"), ClientFixture.LONG);
+        endSession();
+        CompletableFuture<Outcome> second = session.submit(sequence, Bytes.utf8("2"), ClientFixture.LONG);
+        endSession();
+        assertThat(executeAll()).isEmpty();
+        ClientFixture.assertRefused(first, "SESSION_UNKNOWN");
+        ClientFixture.assertRefused(second, "BUSY");
     }
 
     @Test

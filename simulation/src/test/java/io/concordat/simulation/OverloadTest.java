@@ -3,6 +3,7 @@ package io.concordat.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.simulation.internal.cluster.SimulatedNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +58,31 @@ class OverloadTest {
     @MethodSource("allLoads")
     void thatHoldsAtEachCostAndLoad(String protocol, int micros, int clients, int times) {
         repliesStayNearThePossibleRateAndTheRestIsBusy(protocol, micros, clients, times);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raft, 500", "pbft, 1000"})
+    void callersWithAShortTimeoutGetRepliesToo(String protocol, int millis) {
+        OverloadedGroup group = new OverloadedGroup(protocol, 5_000, 1);
+        group.timeout = Duration.ofMillis(millis);
+        group.offer(600);
+        group.pass(5);
+        group.outcomes.clear();
+        group.pass(5);
+
+        assertThat(group.count("Reply")).as("%s", group.outcomes).isGreaterThan(800);
+    }
+
+    @Test
+    void commandsThatMissAShortTimeoutDoNotGetPatientOnesRefused() {
+        OverloadedGroup group = new OverloadedGroup("raft", 50_000, 1);
+        group.timeout = Duration.ofSeconds(6);
+        group.burst(200);
+        group.timeout = Duration.ofSeconds(20);
+        group.burst(200);
+        group.pass(20);
+
+        assertThat(group.count("Reply")).as("%s", group.outcomes).isGreaterThan(200 + 80);
     }
 
     @Test

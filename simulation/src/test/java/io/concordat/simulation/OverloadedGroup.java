@@ -47,7 +47,8 @@ final class OverloadedGroup {
     /** All that a member has had. */
     final Set<String> conditions = new TreeSet<>();
 
-    private final Duration timeout = Duration.ofSeconds(10);
+    /** Of the commands that are submitted from now on. */
+    Duration timeout = Duration.ofSeconds(10);
     /** How long the last refused command has waited. */
     long refusedAfter;
 

@@ -52,8 +52,8 @@ final class CommandWindow {
     private long next = 1;
     private long sendAt = 1;
     private long earliestDeadline = Long.MAX_VALUE;
-    /** Whether a command has come too late to the head of the queue, since the queue was last empty. */
-    private boolean overloaded;
+    /** The longest timeout of a command that came too late to the head of the queue, since that was last empty. */
+    private long missedTimeout;
     /** The timeouts of a {@link Sequence} count from here. */
     private long servedAt = Long.MIN_VALUE;
 
@@ -125,32 +125,36 @@ final class CommandWindow {
      */
     List<PendingCommand> shed(long now, int sent, long answerNanos, int perSecond) {
         List<PendingCommand> decided = new ArrayList<>();
-        overloaded &= answerNanos > 0;
-        int kept = overloaded || earliestDeadline - now < 2 * answerNanos ? 0 : sent;
+        missedTimeout = answerNanos > 0 ? missedTimeout : 0;
+        int kept = missedTimeout > 0 || earliestDeadline - now < 2 * answerNanos ? 0 : sent;
         for (Iterator<PendingCommand> all = queue.iterator(); kept < sent && all.hasNext(); ) {
             PendingCommand command = all.next();
-            long needed = Math.max(2 * answerNanos, overloaded ? command.timeout / 2 : 0);
+            long needed = Math.max(2 * answerNanos, isOverloadedFor(command) ? command.timeout / 2 : 0);
             // A new command is always tried, or a slow answer would never be followed by a faster one.
             if (command.sequence == null && command.deadline - now < Math.min(needed, command.timeout / 4 * 3)) {
                 all.remove();
                 release(command);
                 command.decide(OVERLOADED, decided);
-                overloaded = true;
+                missedTimeout = Math.max(missedTimeout, command.timeout);
             } else {
                 kept++;
             }
         }
         int early = decided.size();
-        while (overloaded
-                && queue.size() > sent
-                && queue.getLast().sequence == null
+        while (queue.size() > sent
+                && isOverloadedFor(queue.getLast())
                 && 1e9 * (queue.size() - sent) / perSecond > queue.getLast().timeout / 4.0) {
             release(queue.getLast());
             queue.removeLast().decide(OVERLOADED, decided);
         }
         Collections.reverse(decided.subList(early, decided.size()));
-        overloaded &= queue.size() > sent;
+        missedTimeout = queue.size() > sent ? missedTimeout : 0;
         return decided;
+    }
+
+    /** A queue that is too long for one caller may still suit a more patient one. */
+    private boolean isOverloadedFor(PendingCommand command) {
+        return command.sequence == null && command.timeout <= missedTimeout;
     }
 
     /** The group serves this session, which may send again from {@code moment} on. */

@@ -39,6 +39,10 @@ public final class Sequence {
         return broken;
     }
 
+    void breakOff() {
+        broken = true;
+    }
+
     /** On the loop, before any later command is sent. What an ended session refuses moves on to the next one. */
     void decided(Outcome outcome) {
         boolean moves =

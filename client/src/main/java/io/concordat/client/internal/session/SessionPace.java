@@ -18,6 +18,7 @@ import java.util.Map;
  */
 final class SessionPace {
 
+    private static final double SHARE_NANOS = 1e9;
     private static final int NEAR = 2;
     private static final int FAR = 8;
     private static final long PACE_NANOS = 200_000_000;
@@ -33,6 +34,9 @@ final class SessionPace {
     private final Map<Integer, Integer> offers = new LinkedHashMap<>();
 
     private volatile int share = Integer.MAX_VALUE;
+    /** The part of its share that the session uses. Callers with a short timeout cannot wait behind all of it. */
+    private double used = 1;
+
     private long fastestNanos = Long.MAX_VALUE;
     private int answers;
     private long lastSent;
@@ -79,11 +83,12 @@ final class SessionPace {
 
     /** How many commands a bundle may take now; 0 if none may be sent. */
     int room(List<SentBundle> inFlight) {
-        int free = share();
+        int most = (int) Math.ceil(used * share());
+        int free = most;
         for (SentBundle sent : inFlight) {
             free -= sent.count();
         }
-        return context.now() < nextBundleAt(inFlight.size()) ? 0 : Math.max(0, Math.min(free, share() - share() / 2));
+        return context.now() < nextBundleAt(inFlight.size()) ? 0 : Math.max(0, Math.min(free, most - most / 2));
     }
 
     /** {@link Long#MAX_VALUE} if only an answer makes room. */
@@ -107,6 +112,9 @@ final class SessionPace {
     void answered(long sentAt, long timeoutNanos) {
         fastestNanos = Math.min(fastestNanos, context.now() - sentAt);
         answers = Math.min(SAMPLES, answers + 1);
+        if (sentAt >= roundEndedAt && timeoutNanos > 0) {
+            fitTimeout(Math.max(1, context.now() - sentAt), timeoutNanos);
+        }
         waited(sentAt);
         // In a crowd even one command of each session is too much. Only pauses can move that wait into the clients.
         long excess = roundNanos - timeoutNanos / 2;
@@ -115,6 +123,15 @@ final class SessionPace {
                 : 0;
         if (pauseNanos > 0) {
             turnAt = context.now() + pauseNanos / 2 + context.random.nextLong(pauseNanos);
+        }
+    }
+
+    /** Aims at half of the timeout, but sends less only once answers come late: the group may just be far away. */
+    private void fitTimeout(long answerNanos, long timeoutNanos) {
+        if (answerNanos < timeoutNanos / 2 || answerNanos > timeoutNanos / 4 * 3) {
+            // If work for a third of the timeout is answered late, this session is not the cause.
+            double least = timeoutNanos / (3 * SHARE_NANOS);
+            used = Math.min(1, Math.max(least, used * timeoutNanos / 2 / answerNanos));
         }
     }
 

@@ -84,13 +84,16 @@ public final class SharedSession {
 
     /** {@code outcome} is null if the caller has cancelled the command. */
     private void decided(Call call, @Nullable Outcome outcome) {
-        boolean moves = !call.moved
-                && outcome instanceof Outcome.Refused refused
-                && refused.code().equals(ErrorCode.SESSION_UNKNOWN.name());
+        boolean sessionEnded =
+                outcome instanceof Outcome.Refused refused && refused.code().equals(ErrorCode.SESSION_UNKNOWN.name());
+        boolean moves = sessionEnded && !call.moved;
         if (moves) {
             synchronized (this) {
                 forNextSession.add(new Call(call.order, call.command, call.deadline, call.sequence, call.result, true));
             }
+        } else if (sessionEnded && call.sequence != null) {
+            // Its later commands may not have moved yet, and would be executed without this one.
+            call.sequence.breakOff();
         }
         if (undecided.decrementAndGet() == 0) {
             continueInNextSession();

@@ -37,6 +37,7 @@ final class WorkWindow {
     private final Stage undecided = new Stage();
     private final Stage unexecuted = new Stage();
     private final Stage recent = new Stage();
+    private final Stage executed = new Stage();
 
     private double commandNanos = FIRST_COMMAND_NANOS;
     private boolean measured;
@@ -65,6 +66,12 @@ final class WorkWindow {
 
         long age(long now) {
             return batches.isEmpty() ? 0 : now - batches.getFirst().at();
+        }
+
+        void forget(long now, long olderThan) {
+            while (age(now) > olderThan) {
+                remove();
+            }
         }
 
         Work remove() {
@@ -107,6 +114,12 @@ final class WorkWindow {
             double weight = measured ? Math.max(0.25, Math.min(1, took / CONCLUSIVE_NANOS)) : 1;
             commandNanos = Math.max(1, (1 - weight) * commandNanos + weight * took / commands);
             measured = true;
+            executed.add(now - (long) took, index, new Work(commands, 0));
+            executed.forget(now, COMMANDS_HORIZON_NANOS);
+            if (executed.sum.commands() > 0) {
+                // One slow command, query or pause must not hide how many commands the last second has held.
+                commandNanos = Math.min(commandNanos, (double) COMMANDS_HORIZON_NANOS / executed.sum.commands());
+            }
         }
     }
 
@@ -118,9 +131,8 @@ final class WorkWindow {
     /** {@code inTransit}: every quorum has a frame in transit. */
     void tick(long now, boolean inTransit) {
         noteSlowness(now, inTransit || undecided.age(now) > SLOW_NANOS);
-        while (recent.age(now) > BYTES_HORIZON_NANOS) {
-            recent.remove();
-        }
+        recent.forget(now, BYTES_HORIZON_NANOS);
+        executed.forget(now, COMMANDS_HORIZON_NANOS);
     }
 
     private void noteSlowness(long now, boolean seen) {

@@ -32,8 +32,19 @@ class WorkWindowTest {
         execute(1_000, 1);
         assertThat(window.capacity(Work.NONE)).isEqualTo(1_000_000);
 
-        execute(10, 500);
+        execute(20, 1_000);
         assertThat(window.capacity(Work.NONE)).isEqualTo(20);
+    }
+
+    @Test
+    void oneSlowCommandLeavesRoomForAsManyAsTheLastSecondHasHeld() {
+        execute(999, 20);
+        execute(1, 200);
+        assertThat(window.capacity(Work.NONE)).isEqualTo(1_000);
+
+        now += 1_000 * MILLI;
+        execute(1, 200);
+        assertThat(window.capacity(Work.NONE)).isEqualTo(5);
     }
 
     @Test
