@@ -81,10 +81,17 @@ public final class ServiceContext {
     /** As {@link ClientSession#submit}, but ends after {@code inOutage} already if no quorum accepts connections. */
     public CompletableFuture<Outcome> submit(
             ClientSession session, Bytes command, Duration timeout, Duration inOutage) {
+        return observed(() -> session.core.submit(command, timeout, inOutage));
+    }
+
+    /** For the renewal of a lease. It overtakes the session's unsent commands, so it must not depend on them. */
+    public CompletableFuture<Outcome> submitRenewal(ClientSession session, Bytes command, Duration timeout) {
+        return observed(() -> session.core.submitRenewal(command, timeout));
+    }
+
+    private CompletableFuture<Outcome> observed(Supplier<CompletableFuture<Outcome>> command) {
         ObservedCalls observed = client.context.observed;
-        return observed == null
-                ? session.core.submit(command, timeout, inOutage)
-                : observed.command(() -> session.core.submit(command, timeout, inOutage));
+        return observed == null ? command.get() : observed.command(command);
     }
 
     /**

@@ -2,10 +2,16 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.services.lock.HeldLock;
+import io.concordat.services.lock.LockClient;
+import io.concordat.services.lock.LockOptions;
+import io.concordat.services.lock.LockRequest;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +116,24 @@ class OverloadTest {
         assertThat(group.count("Reply")).isGreaterThan(1_500);
         assertThat(group.quietOutcomes).containsOnlyKeys("Reply");
         assertThat(group.conditions).isEmpty();
+    }
+
+    /** The requests are 15 s of work, and the lease lasts for 10 s. */
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aLockOutlastsTheBacklogOfItsOwnClient(String protocol) {
+        OverloadedGroup group = new OverloadedGroup(protocol, 50_000, 0, true);
+        LockClient locks = new LockClient(group.newClient(0), LockOptions.DEFAULTS);
+        LockRequest request = LockRequest.exclusive("x");
+        CompletableFuture<HeldLock> held = locks.acquireAsync(request);
+        group.pass(1);
+
+        List<CompletableFuture<HeldLock>> waiting =
+                Stream.generate(() -> locks.acquireAsync(request)).limit(300).toList();
+        group.pass(20);
+
+        assertThat(held).isCompletedWithValueMatching(HeldLock::isHeld);
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
     }
 
     /** One command of each client is 15 s of work, and their callers wait for 10 s. 80 replies are possible. */

@@ -8,6 +8,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
+import io.concordat.client.ClusterClient;
 import io.concordat.config.Settings;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.pbft.internal.NumberedForward;
@@ -60,6 +61,10 @@ final class OverloadedGroup {
     private int ignoresForwards;
 
     OverloadedGroup(String protocol, long commandMicros, int clients) {
+        this(protocol, commandMicros, clients, false);
+    }
+
+    OverloadedGroup(String protocol, long commandMicros, int clients, boolean services) {
         boolean raft = protocol.equals("raft");
         SimulationPlan plan = new SimulationPlan(raft ? new RaftFactory() : new MayIgnoreForwards());
         plan.nodes = raft ? 3 : 4;
@@ -75,7 +80,8 @@ final class OverloadedGroup {
                 "snapshot.trailing-log", "256MiB",
                 "snapshot.transfer-rate", "64MiB",
                 "pbft.checkpoint-interval", "64"));
-        world = new SimulatedCluster(plan, 1);
+        plan.services = services;
+        world = new SimulatedCluster(plan, services ? 2 : 1); // only even seeds have services
         world.nodes.forEach(SimulatedNode::format);
         world.nodes.forEach(SimulatedNode::start);
         world.time.runUntil(3 * SECOND);
@@ -87,13 +93,13 @@ final class OverloadedGroup {
     }
 
     private CompletableFuture<ClientSession> open(int client) {
+        return newClient(client).openSession(Duration.ofSeconds(60), timeout);
+    }
+
+    ClusterClient newClient(int client) {
         int machine = world.machines.client(client);
         return world.newClient(
-                        new Incarnation(machine, 1, "client"),
-                        world.plan.signatures.signer(machine),
-                        0,
-                        world.random.split())
-                .openSession(Duration.ofSeconds(60), timeout);
+                new Incarnation(machine, 1, "client"), world.plan.signatures.signer(machine), 0, world.random.split());
     }
 
     /** From now on, commands arrive at random clients, in clumps at most a millisecond apart if there are many. */

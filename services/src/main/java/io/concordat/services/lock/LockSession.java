@@ -131,7 +131,9 @@ final class LockSession implements ClientSession.Listener, Waiting {
     CompletableFuture<LockReply> send(LockCommand command, Duration timeout, Duration inOutage) {
         long sent = now();
         LongSupplier surplus = context.surplusFromNow();
-        Function<Bytes, CompletableFuture<Outcome>> submit = bytes -> context.submit(session, bytes, timeout, inOutage);
+        Function<Bytes, CompletableFuture<Outcome>> submit = bytes -> command instanceof LockCommand.Renew
+                ? context.submitRenewal(session, bytes, timeout)
+                : context.submit(session, bytes, timeout, inOutage);
         ServiceLink way = ServiceLink.of(submit, submit).service(LockProvider.NAME);
         return Futures.map(way.submit(LockMessages.encode(command, Bytes.EMPTY)), outcome -> {
             LockReply reply = read(outcome, LockMessages::decodeReply, ErrorCode.TIMEOUT);

@@ -172,7 +172,11 @@ final class CommandWindow {
     }
 
     void enqueue(PendingCommand command) {
-        queue.addLast(command);
+        if (command.renewal) {
+            queue.addFirst(command);
+        } else {
+            queue.addLast(command);
+        }
         earliestDeadline = Math.min(earliestDeadline, command.deadline);
     }
 
@@ -449,6 +453,8 @@ final class CommandWindow {
         final long timeout;
         final @Nullable Sequence sequence;
         long deadline;
+        /** See {@link SessionCore#submitRenewal}. */
+        boolean renewal;
 
         /** The command that was pushed before this one, while both are in {@link Submissions}. */
         @Nullable

@@ -149,8 +149,19 @@ public final class SessionCore {
         return submitIn(null, command, timeout);
     }
 
-    /** A {@code sequence} bounds its own memory. */
+    /** The renewal of a lease overtakes the commands that wait here, because the lease would not outlast a backlog. */
+    public CompletableFuture<Outcome> submitRenewal(Bytes command, Duration timeout) {
+        PendingCommand pending = new PendingCommand(command, context.now(), Durations.nanos(timeout), null);
+        pending.renewal = true;
+        return admit(pending);
+    }
+
     CompletableFuture<Outcome> submitIn(@Nullable Sequence sequence, Bytes command, Duration timeout) {
+        return admit(new PendingCommand(command, context.now(), Durations.nanos(timeout), sequence));
+    }
+
+    private CompletableFuture<Outcome> admit(PendingCommand pending) {
+        Bytes command = pending.bytes;
         int size = command.length() + CommandWindow.OVERHEAD;
         Limits limits = context.setup.limits();
         boolean fits = CommandWindow.fits(command, limits);
@@ -164,13 +175,13 @@ public final class SessionCore {
         if (!fits && !beyond && size > limits.pendingBytes()) {
             return CompletableFuture.completedFuture(CommandWindow.tooLong(command, limits));
         }
-        if (held.addAndGet(size) > limits.pendingBytes() + beyondLimits.get() && !beyond && sequence == null) {
+        boolean boundedByCaller = pending.sequence != null || pending.renewal;
+        if (held.addAndGet(size) > limits.pendingBytes() + beyondLimits.get() && !beyond && !boundedByCaller) {
             held.addAndGet(-size);
             return refused(
                     ErrorCode.BUSY,
                     "this session has too many bytes waiting; see limits.pending-bytes, or use submitAll");
         }
-        PendingCommand pending = new PendingCommand(command, context.now(), Durations.nanos(timeout), sequence);
         if (beyond) {
             Futures.whenDone(pending, () -> beyondLimits.set(0));
         }
