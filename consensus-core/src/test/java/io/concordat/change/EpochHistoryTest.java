@@ -8,12 +8,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
+import io.concordat.change.internal.GroupEpochs;
+import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -112,5 +117,42 @@ class EpochHistoryTest {
             }
         }
         assertThat(refused).isGreaterThan(sent.length * 9 / 10);
+    }
+
+    @Test
+    void aGroupSkipsEpochsAndKeepsOnlyItsCharter() throws Exception {
+        Configuration newest = zero.withRevision(GroupEpochs.REVISION)
+                .next()
+                .withGroup(new GroupDefinition(1, "own", List.of(), List.of("1"), 1));
+        EpochHistory history =
+                extend(origin, newest, certificate(0, newest, 1, 2)).forGroup(1, 1);
+        while (newest.epoch() < 61) {
+            newest = newest.next().next().next();
+            Handover handover = new Handover(
+                    history.context(history.epoch()),
+                    10 * newest.epoch(),
+                    Hash.ZERO,
+                    0,
+                    newest.roster(),
+                    newest.digest(),
+                    new TreeMap<>(),
+                    newest.epoch());
+            TreeMap<Integer, Bytes> signatures = new TreeMap<>();
+            List.of(1, 2)
+                    .forEach(node -> signatures.put(node, Clusters.signer(node).sign(handover.signedBytes())));
+            history = extend(history, newest, new HandoverCertificate(handover, signatures));
+        }
+
+        assertThat(history.epochsAfter(0))
+                .isEqualTo(LongStream.rangeClosed(0, 20)
+                        .map(i -> 3 * i + 1)
+                        .boxed()
+                        .toList());
+        assertThat(history.previous(7)).isEqualTo(4);
+        assertThat(Stream.of(40L, 41L, 70L, 71L).map(history::epochAt)).containsExactly(1L, 4L, 4L, 7L);
+        assertThat(history.upTo(1).extend(history.after(1), VERIFIER).certified())
+                .isEqualTo(newest);
+        assertThat(history.stored().configuration()).isEqualTo(newest.charterOf(1));
+        assertThat(history.stored().certified()).isNull();
     }
 }

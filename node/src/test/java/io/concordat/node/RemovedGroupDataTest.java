@@ -102,7 +102,8 @@ class RemovedGroupDataTest {
             try {
                 eventually("the member has caught up", () -> {
                     GroupStatus status = cluster.running.get(3).status("stays");
-                    return !cluster.failures.isEmpty() || (status.term() >>> 32 == 3 && status.leader() != 0);
+                    return !cluster.failures.isEmpty()
+                            || (cluster.running.get(3).status("main").term() >>> 32 == 3 && status.leader() != 0);
                 });
                 assertThat(cluster.failures).isEmpty();
             } finally {

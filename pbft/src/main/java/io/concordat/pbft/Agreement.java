@@ -249,7 +249,7 @@ final class Agreement {
                 || core.slots.above(execution.executed(), core.config.window()).stream()
                                 .mapToLong(Slot::heapBytes)
                                 .sum()
-                        <= core.limits.entryCacheBytes() / 4;
+                        <= core.cacheBytes / 4;
     }
 
     /** Whether all slots before this one are executed or have a proposal of this view. */

@@ -55,7 +55,7 @@ final class ExecutedBatches {
     /** Releases the oldest batches beyond the bound, as far as the log is durable. */
     void trim(long durable) {
         // Half of the cache is for what a snapshot retains, and a quarter for slots that are not decided.
-        long most = core.limits.entryCacheBytes() / 4;
+        long most = core.cacheBytes / 4;
         while (!held.isEmpty()
                 && (held.firstKey() <= core.slots.low() || (bytes > most && held.firstKey() <= durable))) {
             Slot slot = core.slots.find(held.firstKey());

@@ -38,6 +38,10 @@ final class PbftCore {
     final SigningGuard guard;
     final StepOutput out;
     final OwnWrites writes = new OwnWrites();
+
+    /** This group's present part of {@code limits.entry-cache-bytes}. */
+    int cacheBytes;
+
     final CurrentView view;
     final TimeBounds time;
     final SlotWindow slots;
@@ -61,6 +65,7 @@ final class PbftCore {
         this.quorums = Quorums.of(start.members(), context, start.settings());
         this.config = PbftConfig.of(start.settings(), start.limits());
         this.limits = start.limits();
+        this.cacheBytes = limits.entryCacheBytes();
         this.guard = new SigningGuard(signer, context, self);
         this.out =
                 new StepOutput(quorums.members().stream().filter(m -> m != self).toList(), start.nextIoSeq());

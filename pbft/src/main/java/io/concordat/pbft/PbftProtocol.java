@@ -33,6 +33,7 @@ import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotRequests;
+import io.concordat.runtime.internal.ResizableCache;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * an event and returns one write and other effects. Each event goes to the part that it concerns. Confined to the loop
  * of its replica.
  */
-public final class PbftProtocol implements Protocol {
+public final class PbftProtocol implements Protocol, ResizableCache {
 
     private final PbftCore core;
     private final long epoch;
@@ -318,6 +319,12 @@ public final class PbftProtocol implements Protocol {
     @Override
     public String stall() {
         return stall.describe();
+    }
+
+    @Override
+    public void resizeCache(int bytes) {
+        core.cacheBytes = bytes;
+        execution.trimBatches();
     }
 
     @Override

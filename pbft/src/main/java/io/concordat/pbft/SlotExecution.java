@@ -193,6 +193,10 @@ final class SlotExecution {
         }
     }
 
+    void trimBatches() {
+        batches.trim(durable);
+    }
+
     void writeDone(long ioSeq) {
         while (!written.isEmpty() && written.peekFirst().ioSeq() <= ioSeq) {
             durable = written.removeFirst().index();

@@ -109,6 +109,9 @@ final class SimulationRun {
             ChangeKind.between(cluster.decisions.configuration(epoch - 1), cluster.decisions.configuration(epoch))
                     .ifPresent(cluster.tally::count);
         }
+        long sparing = cluster.decisions.sparingEpochs();
+        cluster.tally.countInHandovers("epochs-sparing-groups", sparing);
+        cluster.tally.countInHandovers("seeds-sparing-groups", Math.min(1, sparing));
         cluster.tally.countInHandovers(FaultCounts.VOID_ENTRIES, cluster.decisions.voidEntries());
         ByzantineCounts byzantine = cluster.byzantine.tally();
         if (hostile != null) {

@@ -6,6 +6,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.config.Settings;
 import io.concordat.pbft.PbftFactory;
+import io.concordat.protocol.ProtocolFactory;
 import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.internal.clients.SimulatedAdministrator;
 import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
@@ -58,7 +59,11 @@ final class ScriptedChanges {
     }
 
     static SimulationPlan plan(String protocol, int nodes, Map<String, String> settings) {
-        return new SimulationPlan(protocol.equals("raft") ? new RaftFactory() : new PbftFactory()).with(p -> {
+        return plan(protocol.equals("raft") ? new RaftFactory() : new PbftFactory(), nodes, settings);
+    }
+
+    static SimulationPlan plan(ProtocolFactory protocol, int nodes, Map<String, String> settings) {
+        return new SimulationPlan(protocol).with(p -> {
             p.nodes = nodes;
             p.clients = 2;
             p.faults = Set.of();

@@ -1,6 +1,7 @@
 package io.concordat.change.internal;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.internal.RightsTable.Grant;
 import io.concordat.config.Settings;
@@ -23,7 +24,7 @@ public final class CharterIndex {
     public CharterIndex(List<EnrolledClient> clients, RightsTable rights, Settings settings) {
         this.rights = rights;
         this.ownBounds = GroupLimits.byGroup(settings);
-        this.common = withBounds(settings, "");
+        this.common = GroupLimits.withBounds(settings, "");
         boolean keepsAll = !provesKeys(settings);
         for (EnrolledClient client : clients) {
             List<Grant> grants = rights.byKey().get(client.key());
@@ -38,8 +39,16 @@ public final class CharterIndex {
     }
 
     /** If not, a group serves keys that it does not know, so its charter must name those that it has to refuse. */
-    static boolean provesKeys(Settings agreed) {
+    private static boolean provesKeys(Settings agreed) {
         return agreed.flag("tls", true) || agreed.flag("signatures", true);
+    }
+
+    /** See {@link EpochStart#onlyKeys}. Only a charter lacks group 0, and it always has an administrator's key. */
+    static List<Bytes> onlyKeysOf(Configuration configuration) {
+        boolean charter = configuration.epoch() > 0 && configuration.group(0).isEmpty();
+        return charter && provesKeys(configuration.settings())
+                ? configuration.membership().clientKeys()
+                : List.of();
     }
 
     /** The keys that are not restricted, and those with a right in {@code group}. */
@@ -68,12 +77,6 @@ public final class CharterIndex {
     /** Without the bounds of other groups. */
     public Settings settings(String group) {
         Long own = ownBounds.get(group);
-        return own == null ? common : withBounds(common, group + "=" + own);
-    }
-
-    private static Settings withBounds(Settings settings, String bounds) {
-        TreeMap<String, String> values = new TreeMap<>(settings.values());
-        values.put(GroupLimits.BY_GROUP, bounds);
-        return new Settings(values);
+        return own == null ? common : GroupLimits.withBounds(common, group + "=" + own);
     }
 }

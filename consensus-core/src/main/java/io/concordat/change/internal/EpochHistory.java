@@ -13,13 +13,15 @@ import io.concordat.protocol.LogWrite.LogTail;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The verified epochs of one group, from the members of epoch 0 on. Immutable.
  *
  * <p>All groups have the same members in an epoch, so clients and connections need only the history of group 0. A group
- * that began later has the certificates of group 0 up to its first epoch.
+ * that began later has the certificates of group 0 up to its first epoch. Afterwards it skips the epochs that do not
+ * concern it.
  */
 public final class EpochHistory {
     /** With a configuration, an update stays below the smallest frame that the limits allow between nodes. */
@@ -28,25 +30,20 @@ public final class EpochHistory {
     /** Bounds the work that one update causes. */
     public static final int UPDATE_SIGNATURES = 256;
 
-    /** A log may still hold entries of the last epochs. */
-    private static final int UNPACKED = 2;
-
     private final Bytes cluster;
-    private final Roster first;
+
     private final int group;
     private final long since;
     private final long floor;
-    private final List<KeptCertificate> certificates;
+    private final CertificateChain chain;
     private final @Nullable Configuration configuration;
 
+    /** The encoding of the whole configuration, from which the charter was cut; see {@link #stored}. */
+    private final @Nullable Bytes certified;
+
     private EpochHistory(
-            EpochHistory of,
-            int group,
-            long since,
-            List<KeptCertificate> certificates,
-            @Nullable Configuration configuration) {
+            EpochHistory of, int group, long since, CertificateChain chain, @Nullable Configuration configuration) {
         this.cluster = of.cluster;
-        this.first = of.first;
         this.group = group;
         this.since = since;
         // Each configuration with the group has its floor, but a history may be without a configuration.
@@ -54,34 +51,50 @@ public final class EpochHistory {
         this.floor = naming == null
                 ? of.floor
                 : naming.group(group).map(naming::floorOf).orElse(of.floor);
-        this.certificates = List.copyOf(certificates);
-        this.configuration = configuration;
+        this.chain = chain;
+        this.configuration = configuration == null ? null : configuration.charterOf(group);
+        this.certified = configuration == null ? null : configuration.encode();
+    }
+
+    private EpochHistory(EpochHistory stored) {
+        this.cluster = stored.cluster;
+        this.group = stored.group;
+        this.since = stored.since;
+        this.floor = stored.floor;
+        this.chain = stored.chain;
+        this.configuration = stored.configuration;
+        this.certified = null;
     }
 
     /** Group 0 in epoch 0. */
     public EpochHistory(Bytes cluster, Roster first) {
         this.cluster = cluster;
-        this.first = first;
+
         this.group = 0;
         this.since = 0;
         this.floor = 0;
-        this.certificates = List.of();
+        this.chain = new CertificateChain(first);
+        this.certified = null;
         this.configuration = null;
     }
 
     /** The history of another group in its first epoch, which this one must have reached. */
     public EpochHistory forGroup(int other, long firstEpoch) {
         return new EpochHistory(
-                this,
-                other,
-                firstEpoch,
-                certificates.subList(0, Math.toIntExact(firstEpoch)),
-                firstEpoch == epoch() ? configuration : null);
+                this, other, firstEpoch, chain.at(firstEpoch), firstEpoch == epoch() ? configuration : null);
     }
 
     /** This history as it was in an earlier epoch, without the configuration. */
     public EpochHistory upTo(long epoch) {
-        return new EpochHistory(this, group, since, certificates.subList(0, Math.toIntExact(epoch)), null);
+        return new EpochHistory(this, group, since, chain.at(epoch), null);
+    }
+
+    /**
+     * This history once the log has its whole configuration, so that the heap needs only the charter. Each group may
+     * be in another epoch, and each whole configuration lists all groups.
+     */
+    public EpochHistory stored() {
+        return new EpochHistory(this);
     }
 
     public Bytes cluster() {
@@ -104,12 +117,41 @@ public final class EpochHistory {
 
     /** The newest epoch. */
     public long epoch() {
-        return certificates.size();
+        return chain.epoch;
     }
 
-    /** Of the newest epoch. Null in epoch 0, whose configuration is a file, and between two updates. */
+    /** The epoch of this group before {@code epoch}; 0 for epoch 0. */
+    public long previous(long epoch) {
+        return chain.at(epoch).previous.epoch;
+    }
+
+    /** The epoch of this group after {@code epoch}, which is below {@link #epoch()}. */
+    public long following(long epoch) {
+        return chain.after(epoch).epoch;
+    }
+
+    /** The epochs of this group after {@code known}, in order. */
+    public LongStream epochsAfter(long known) {
+        return LongStream.iterate(Math.max(0, known), each -> each < epoch(), this::following)
+                .map(this::following);
+    }
+
+    /** The group's charter in the newest epoch. Null in epoch 0, which is a file, and between two updates. */
     public @Nullable Configuration configuration() {
         return configuration;
+    }
+
+    /** The whole configuration that the last certificate names. Null also if only a charter was {@link #stored}. */
+    public @Nullable Configuration certified() {
+        if (configuration == null
+                || configuration.digest().equals(chain.certificate().handover().configuration())) {
+            return configuration;
+        }
+        try {
+            return certified == null ? null : Configuration.decode(certified);
+        } catch (MalformedException e) {
+            throw new IllegalStateException("a configuration that this process has encoded", e);
+        }
     }
 
     public Roster roster() {
@@ -118,16 +160,16 @@ public final class EpochHistory {
 
     /** {@code epoch} is at most {@link #epoch()}. */
     public Roster roster(long epoch) {
-        return epoch == 0 ? first : certificates.get(Math.toIntExact(epoch - 1)).next();
+        return chain.at(epoch).roster;
     }
 
-    /** The certificate that begins {@code epoch}, which is 1 to {@link #epoch()}. */
+    /** The certificate that begins {@code epoch}, which is one of this group after epoch 0. */
     public HandoverCertificate into(long epoch) {
-        return certificates.get(Math.toIntExact(epoch - 1)).certificate();
+        return chain.at(epoch).certificate();
     }
 
     public List<HandoverCertificate> certificates() {
-        return certificates.stream().map(KeptCertificate::certificate).toList();
+        return epochsAfter(0).mapToObj(this::into).toList();
     }
 
     public GroupContext context(long epoch) {
@@ -148,7 +190,7 @@ public final class EpochHistory {
     public long epochAt(long index) {
         long epoch = epoch();
         while (epoch > since && index <= into(epoch).handover().index()) {
-            epoch--;
+            epoch = previous(epoch);
         }
         return epoch;
     }
@@ -161,10 +203,17 @@ public final class EpochHistory {
 
     /** The next part for a receiver that knows {@code known}; it asks again until it has a configuration. */
     public EpochUpdate after(long known) {
+        return after(known, certified());
+    }
+
+    /** As above, with the {@link #certified} configuration from the log. */
+    public EpochUpdate after(long known, @Nullable Configuration whole) {
         List<HandoverCertificate> part = new ArrayList<>();
         ByteWriter bytes = new ByteWriter(4_096);
         int signatures = 0;
-        for (long epoch = Math.max(0, Math.min(known, epoch())) + 1; epoch <= epoch(); epoch++) {
+        long epoch = Math.max(0, known);
+        while (epoch < epoch()) {
+            epoch = following(epoch);
             signatures += into(epoch).signatures().size();
             if ((into(epoch).encode(bytes).size() > UPDATE_BYTES || signatures > UPDATE_SIGNATURES)
                     && !part.isEmpty()) {
@@ -172,12 +221,12 @@ public final class EpochHistory {
             }
             part.add(into(epoch));
         }
-        return new EpochUpdate(part, configuration);
+        return new EpochUpdate(part, whole);
     }
 
     /** All of it, for a file. */
     public EpochUpdate whole() {
-        return new EpochUpdate(certificates(), configuration);
+        return new EpochUpdate(certificates(), certified());
     }
 
     /**
@@ -186,34 +235,34 @@ public final class EpochHistory {
      * @throws MalformedException for a forged certificate or configuration
      */
     public EpochHistory extend(EpochUpdate update, Verifier verifier) throws MalformedException {
-        List<KeptCertificate> all = new ArrayList<>(certificates);
-        Roster voters = roster();
+        CertificateChain all = chain;
         for (HandoverCertificate next : update.certificates()) {
-            long epoch = all.size();
+            long epoch = all.epoch;
+            Roster voters = all.roster;
             if (next.handover().ended().epoch() == epoch) {
                 String wrong =
                         next.violation(new GroupContext(cluster, epoch < since ? 0 : group, epoch), voters, verifier);
                 if (wrong != null) {
-                    throw new MalformedException("the certificate of epoch " + (epoch + 1) + " is invalid: " + wrong);
+                    throw new MalformedException(
+                            "the certificate of epoch " + next.handover().nextEpoch() + " is invalid: " + wrong);
                 }
-                KeptCertificate kept = KeptCertificate.of(next, voters);
-                all.add(kept);
-                voters = kept.next();
-                // Those of group 0 are passed on whole, and the groups that began later share them.
-                int old = all.size() - 1 - UNPACKED;
-                if (group != 0 && old >= since) {
-                    all.set(old, all.get(old).packed());
+                all = new CertificateChain(all, next);
+                // A log may still hold entries of the last two epochs. The certificates of group 0 are passed on whole.
+                CertificateChain old = all.previous.previous;
+                if (group != 0 && old.epoch > since) {
+                    old.pack();
                 }
             }
         }
         Configuration offered = update.configuration();
-        if (offered == null || offered.epoch() != all.size() || all.isEmpty()) {
-            return all.size() == epoch() ? this : new EpochHistory(this, group, since, all, null);
+        if (offered == null || offered.epoch() != all.epoch || all.epoch == 0) {
+            return all.epoch == epoch() ? this : new EpochHistory(this, group, since, all, null);
         }
-        if (!offered.digest()
-                .equals(all.get(all.size() - 1).certificate().handover().configuration())) {
-            throw new MalformedException("the configuration of epoch " + all.size() + " is not the certified one");
+        if (!offered.digest().equals(all.certificate().handover().configuration())) {
+            throw new MalformedException("the configuration of epoch " + all.epoch + " is not the certified one");
         }
-        return offered.equals(configuration) ? this : new EpochHistory(this, group, since, all, offered);
+        return all.epoch == epoch() && configuration != null
+                ? this
+                : new EpochHistory(this, group, since, all, offered);
     }
 }

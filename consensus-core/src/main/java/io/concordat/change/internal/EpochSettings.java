@@ -1,9 +1,12 @@
 package io.concordat.change.internal;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.config.Settings;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Carries an {@link EpochStart} within {@link Settings}, because the released records that start a host and a protocol
@@ -17,6 +20,7 @@ public final class EpochSettings {
     private static final String FIRST_INDEX = "epoch.first-index";
     private static final String FIRST_LEADER = "epoch.first-leader";
     private static final String RIGHTS = "epoch.rights";
+    private static final String ONLY_KEYS = "epoch.only-keys";
     private static final String PRIORITIES = "epoch.priorities";
     private static final String OWNERS = "epoch.owners";
 
@@ -37,6 +41,7 @@ public final class EpochSettings {
         values.put(FIRST_INDEX, Long.toString(start.firstIndex()));
         values.put(FIRST_LEADER, Integer.toString(start.firstLeader()));
         values.put(RIGHTS, start.rights().encode());
+        values.put(ONLY_KEYS, start.onlyKeys().stream().map(Bytes::toHex).collect(Collectors.joining(",")));
         values.put(PRIORITIES, start.priorities().encode());
         values.put(OWNERS, start.owners().encode());
         // The floor is also an agreed setting, which only a restored cluster has.
@@ -65,6 +70,10 @@ public final class EpochSettings {
                 (int) settings.number(FIRST_LEADER, 0, 0, Integer.MAX_VALUE),
                 RightsTable.decode(settings.text(RIGHTS, "")),
                 LeaderPriorities.decode(settings.text(PRIORITIES, "")),
-                StateOwners.decode(settings.text(OWNERS, "")));
+                StateOwners.decode(settings.text(OWNERS, "")),
+                Stream.of(settings.text(ONLY_KEYS, "").split(",", -1))
+                        .filter(key -> !key.isEmpty())
+                        .map(Bytes::fromHex)
+                        .toList());
     }
 }

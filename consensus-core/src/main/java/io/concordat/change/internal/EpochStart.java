@@ -5,6 +5,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.config.Settings;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
  * @param firstLeader the member that should lead first after a handover; 0 for none
  * @param rights of the client keys that are restricted
  * @param priorities of the members as leaders
+ * @param onlyKeys of a charter: no other key has a right in its group. Empty if {@code rights} alone decide
  */
 public record EpochStart(
         int revision,
@@ -32,11 +34,21 @@ public record EpochStart(
         int firstLeader,
         RightsTable rights,
         LeaderPriorities priorities,
-        StateOwners owners) {
+        StateOwners owners,
+        List<Bytes> onlyKeys) {
 
     /** Of a group that is hosted without a {@link Configuration}. */
     public static final EpochStart PLAIN = new EpochStart(
-            Revisions.OLDEST, 0, new TreeMap<>(), 0, 1, 0, RightsTable.NONE, LeaderPriorities.NONE, StateOwners.NONE);
+            Revisions.OLDEST,
+            0,
+            new TreeMap<>(),
+            0,
+            1,
+            0,
+            RightsTable.NONE,
+            LeaderPriorities.NONE,
+            StateOwners.NONE,
+            List.of());
 
     public EpochStart {
         stateBytes = Collections.unmodifiableSortedMap(new TreeMap<>(stateBytes));
@@ -61,22 +73,41 @@ public record EpochStart(
                 0,
                 ClientRights.table(configuration),
                 LeaderPriorities.of(configuration.settings(), configuration.roster()),
-                StateOwners.of(configuration));
+                StateOwners.of(configuration),
+                CharterIndex.onlyKeysOf(configuration));
     }
 
     public EpochStart withRevision(int other) {
         return new EpochStart(
-                other, restoreFloor, stateBytes, pendingOfNode, firstIndex, firstLeader, rights, priorities, owners);
+                other,
+                restoreFloor,
+                stateBytes,
+                pendingOfNode,
+                firstIndex,
+                firstLeader,
+                rights,
+                priorities,
+                owners,
+                onlyKeys);
     }
 
     public EpochStart withPendingOfNode(long bytes) {
         return new EpochStart(
-                revision, restoreFloor, stateBytes, bytes, firstIndex, firstLeader, rights, priorities, owners);
+                revision,
+                restoreFloor,
+                stateBytes,
+                bytes,
+                firstIndex,
+                firstLeader,
+                rights,
+                priorities,
+                owners,
+                onlyKeys);
     }
 
     public EpochStart beginningAt(long index, int leader) {
         return new EpochStart(
-                revision, restoreFloor, stateBytes, pendingOfNode, index, leader, rights, priorities, owners);
+                revision, restoreFloor, stateBytes, pendingOfNode, index, leader, rights, priorities, owners, onlyKeys);
     }
 
     /** Whether {@code client} may fill all of {@code group}, and not only the share of one key. */

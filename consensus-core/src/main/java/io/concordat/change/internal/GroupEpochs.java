@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A configuration's list of the epochs in which its groups run. Most groups need no entry: they have last handed over
@@ -55,6 +56,14 @@ public record GroupEpochs(long writtenFor, long oldest, SortedMap<Integer, Long>
     public static boolean ends(Configuration next, int group, long epoch) {
         boolean maySkip = group != 0 && epoch > 0 && next.revision() >= REVISION;
         return maySkip ? next.epoch() > epoch && concerns(next, group) : next.epoch() == epoch + 1;
+    }
+
+    /**
+     * The epoch to name to a client, for something of the epoch {@code own} of {@code group}. Clients before release
+     * 0.6 accept only the newest epoch, which is as good if the group has skipped all up to it.
+     */
+    public static long named(@Nullable Configuration newest, int group, long own) {
+        return newest != null && newest.epochOf(group) == own ? newest.epoch() : own;
     }
 
     /** Text for {@link ConfigurationEntries}, such as {@code 17,3,5=9,8=17}. */

@@ -116,13 +116,19 @@ public record GroupLimits(long state, long perClient) {
         if (Collections.disjoint(byGroup(agreed).keySet(), groups)) {
             return agreed;
         }
-        TreeMap<String, String> values = new TreeMap<>(agreed.values());
-        values.put(
-                BY_GROUP,
+        return withBounds(
+                agreed,
                 Stream.of(agreed.text(BY_GROUP, "").split(",", -1))
                         .filter(entry -> !groups.contains(
                                 entry.substring(0, entry.indexOf('=')).strip()))
                         .collect(Collectors.joining(",")));
+    }
+
+    /** {@code agreed} with another {@link #BY_GROUP}. Nodes refuse an empty text, so it is left out. */
+    static Settings withBounds(Settings agreed, String bounds) {
+        TreeMap<String, String> values = new TreeMap<>(agreed.values());
+        values.put(BY_GROUP, bounds);
+        values.remove(BY_GROUP, "");
         return new Settings(values);
     }
 

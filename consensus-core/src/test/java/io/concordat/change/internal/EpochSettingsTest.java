@@ -21,7 +21,8 @@ class EpochSettingsTest {
             2,
             RightsTable.NONE,
             new LeaderPriorities(new TreeMap<>(Map.of(1, -5, 3, 10))),
-            new StateOwners(true, List.of(0, 4), List.of(Bytes.wrap(new byte[32]))));
+            new StateOwners(true, List.of(0, 4), List.of(Bytes.wrap(new byte[32]))),
+            List.of(Bytes.utf8("one key"), Bytes.utf8("another")));
 
     @Test
     void aStartTravelsWithTheAgreedSettingsAndReplacesTheOneBefore() {

@@ -191,10 +191,19 @@ public final class RunningChange {
             return;
         }
         long expires = survey.reached(NodeReport::clusterNanos) + VALID_NANOS;
-        Proposal proposal = new Proposal(next, expires, ChangeRules.needsAllVoters(present, next));
+        Proposal proposal =
+                new Proposal(sparingGroups(present, next), expires, ChangeRules.needsAllVoters(present, next));
         if (!lacks(survey, proposal, survey.reports().keySet(), survey.failures())) {
             prepare(survey, present, proposal);
         }
+    }
+
+    /** The list of epochs must not make a change too large. Without it, every group hands over. */
+    private Configuration sparingGroups(Configuration present, Configuration next) {
+        Configuration listed = next.after(present);
+        boolean fits = listed.encode().length() <= Configuration.MAX_BYTES
+                && ChangeRules.bundleBytes(listed) <= context.setup.limits().bundleBytes();
+        return fits ? listed : next;
     }
 
     private static List<Integer> alteredLearners(Roster present, Roster next) {

@@ -79,6 +79,11 @@ public final class ClientCore {
     private final @Nullable KnownEpochs known;
     private final @Nullable EpochFollower follower;
     private final Runnable stopListening;
+
+    /** What {@link #known} had when this client last followed it. */
+    private long clusterEpoch;
+
+    /** In which the group runs. Only its answers count. */
     private long epoch;
     /** An epoch that the group has certainly reached. It may be one behind group 0. */
     private volatile long reachedEpoch;
@@ -92,7 +97,8 @@ public final class ClientCore {
         if (known != null) {
             EpochHistory history = known.history();
             setup = setupIn(first, known, history);
-            this.epoch = history.epoch();
+            this.clusterEpoch = history.epoch();
+            this.epoch = epochOf(first.group(), history);
             this.reachedEpoch = Math.max(0, epoch - 1);
         }
         this.context = new ClientContext(setup, known);
@@ -115,6 +121,12 @@ public final class ClientCore {
         if (newest != null && newest.hasRemoved(first.group())) {
             context.loop.execute(this::enterNewestEpoch);
         }
+    }
+
+    /** Until the configuration has arrived, any of the new epochs may concern the group. */
+    private static long epochOf(int group, EpochHistory history) {
+        Configuration configuration = history.configuration();
+        return configuration == null ? history.epoch() : configuration.epochOf(group);
     }
 
     private static ClientSetup setupIn(ClientSetup earlier, KnownEpochs known, EpochHistory history) {
@@ -442,20 +454,22 @@ public final class ClientCore {
         }
 
         @Override
-        public void answered(NodeConnection connection, Answer answer, long named) {
+        public void answered(NodeConnection connection, Messages.Received received) {
+            Answer answer = received.answer();
+            long named = received.epoch() - received.skipped();
             if (follower == null) {
                 // In a later epoch these voters may be no quorum.
                 boolean foreign = named != epoch && router.routing().isUnordered(answer);
                 count(connection, foreign ? Objects.requireNonNull(answer.outdated()) : answer);
                 return;
             }
-            if (named > epoch && epoch() > epoch) {
+            if (named > epoch && epoch() > clusterEpoch) {
                 enterNewestEpoch();
             }
             if (context.isClosed()) {
                 return;
             }
-            follower.named(connection.node(), named);
+            follower.named(connection.node(), received.epoch());
             if (answer instanceof Answer.OwnStatement) {
                 accepted(connection, answer);
             } else if (named > epoch) {
@@ -545,11 +559,15 @@ public final class ClientCore {
         EpochHistory history = known.history();
         context.setup = setupIn(context.setup, known, history);
         context.flow.use(context.setup.limits());
-        if (history.epoch() == epoch) {
+        clusterEpoch = history.epoch();
+        long ofGroup = epochOf(context.setup.group(), history);
+        if (ofGroup == epoch) {
             sessions.all().forEach(SessionCore::useLimits);
             return;
         }
-        epoch = history.epoch();
+        // The group has skipped epochs that this client had entered, so no new replica repeats the discarded events.
+        boolean returns = ofGroup < epoch;
+        epoch = ofGroup;
         reachedEpoch = Math.max(reachedEpoch, epoch - 1);
         router.epochBegan(history.into(epoch).handover().ready().keySet());
         context.errors.use(context.setup);
@@ -564,6 +582,8 @@ public final class ClientCore {
             } else if (connection.missedEvents) {
                 connection.drop(ErrorCode.CONNECTION_LOST.name(), "events are missing");
                 router.routing().sentEvents(connection.node());
+            } else if (returns) {
+                connection.drop(ErrorCode.CONNECTION_LOST.name(), "events may be missing");
             }
         }
         pump();
@@ -578,7 +598,7 @@ public final class ClientCore {
             }
             return;
         }
-        if (answer.refusal() != null && connection.refusedIn < epoch) {
+        if (answer.refusal() != null && connection.refusedIn != epoch) {
             // The node may have entered the epoch after the sessions identified themselves.
             connection.refusedIn = epoch;
             sessions.all().forEach(SessionCore::identify);

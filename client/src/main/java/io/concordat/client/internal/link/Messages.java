@@ -128,10 +128,10 @@ public final class Messages {
         return Frame.of(kind, group, Bytes.wrap(header.build().toByteArray()), payload);
     }
 
-    /** An answer with the epoch that its sender names. */
-    public record Received(Answer answer, long epoch, OptionalInt share) {
+    /** An answer with the epoch that its sender names, and how many epochs up to that one its group has skipped. */
+    public record Received(Answer answer, long epoch, long skipped, OptionalInt share) {
         Received(Answer answer, long epoch) {
-            this(answer, epoch, OptionalInt.empty());
+            this(answer, epoch, 0, OptionalInt.empty());
         }
     }
 
@@ -300,15 +300,23 @@ public final class Messages {
                             answer instanceof Results || (answer instanceof Control opened && opened.timeToLive() > 0);
                     boolean served = in.getError().isEmpty() || in.getError().equals(ErrorCode.BUSY.name());
                     yield new Received(
-                            answer, in.getEpoch(), counts && served ? OptionalInt.of(share) : OptionalInt.empty());
+                            answer,
+                            in.getEpoch(),
+                            in.getSkipped(),
+                            counts && served ? OptionalInt.of(share) : OptionalInt.empty());
                 }
                 case QUERY_REPLY -> {
                     ClientWire.QueryReply in = Protobuf.decode(ClientWire.QueryReply.parser(), header);
-                    yield new Received(query(in, frame.joinedPayload()), in.getEpoch());
+                    yield new Received(
+                            query(in, frame.joinedPayload()), in.getEpoch(), in.getSkipped(), OptionalInt.empty());
                 }
                 case EVENTS -> {
                     ClientWire.Events in = Protobuf.decode(ClientWire.Events.parser(), header);
-                    yield new Received(events(in, frame.joinedPayload(), limits), in.getEpoch());
+                    yield new Received(
+                            events(in, frame.joinedPayload(), limits),
+                            in.getEpoch(),
+                            in.getSkipped(),
+                            OptionalInt.empty());
                 }
                 case STATUS_REPLY -> {
                     StatusReply in = Protobuf.decode(StatusReply.parser(), header);

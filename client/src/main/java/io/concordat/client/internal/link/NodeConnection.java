@@ -36,13 +36,12 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
     public interface Events {
         void opened(NodeConnection connection);
 
-        /** {@code epoch}: the one in which the node says that it has given the answer. */
-        void answered(NodeConnection connection, Answer answer, long epoch);
+        void answered(NodeConnection connection, Messages.Received received);
 
-        /** Called at most once for a connection, also if it never opened. */
         /** Before {@link #answered}: the node lets {@code session} have so many commands in flight. */
         void offered(int node, Bytes session, int share);
 
+        /** Called at most once for a connection, also if it never opened. */
         void lost(NodeConnection connection, String code, String message);
     }
 
@@ -121,7 +120,7 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
                 received.share()
                         .ifPresent(
                                 share -> events.offered(node, received.answer().session(), share));
-                events.answered(this, received.answer(), received.epoch());
+                events.answered(this, received);
             }
         });
     }

@@ -117,16 +117,11 @@ public final class Applier {
         this.clock = context.clock();
         this.listener = listener;
         this.pauses = new Pauses(clock);
-        HostSetup setup = context.setup();
         String name = context.group().name();
         // Inline calls borrow threads that all groups share, so a wrong promise of one machine would stop the program's
         // others. Only a program's own groups have a feed.
-        boolean mayRunInline = context.group().changes() == null
-                || setup.groups().stream()
-                                .filter(group -> group.changes() != null)
-                                .limit(2)
-                                .count()
-                        < 2;
+        BooleanSupplier mayRunInline =
+                () -> context.group().changes() == null || context.shares().ofProgram() < 2;
         this.inline = new InlineCalls(loop, clock, context.parts().node.inlineTime(), mayRunInline);
         this.calls = new MachineCalls(name);
         this.hasher = new StateHasher(context.pool(), new ViewThread(context, "hash"));

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.apply;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.change.internal.EpochSettings;
+import io.concordat.engine.internal.context.NodeShares;
 import io.concordat.engine.internal.context.ReplicaContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.List;
  */
 public final class ApplyGate {
     public final Applier applier;
-    private final long mostRetained;
+    private final ReplicaContext context;
     private final long stateLimit;
     private final List<List<LogEntry>> held = new ArrayList<>();
     private boolean closed;
@@ -23,10 +24,13 @@ public final class ApplyGate {
         this.stateLimit = EpochSettings.decode(context.setup().settings())
                 .limitsOf(context.groupId(), context.setup().settings())
                 .state();
+        this.context = context;
+    }
+
+    private long mostRetained() {
+        NodeShares shares = context.shares();
         // The protocol uses the other half for entries.
-        this.mostRetained = context.limits().entryCacheBytes() / 2
-                + context.setup().facts().spareHeapBytes()
-                        / context.setup().groups().size();
+        return shares.cacheBytes() / 2 + context.setup().facts().spareHeapBytes() / shares.groups();
     }
 
     public void apply(List<LogEntry> entries) {
@@ -44,7 +48,7 @@ public final class ApplyGate {
         if (closed) {
             return;
         }
-        if (applier.retainedBytes() <= mostRetained + Math.max(0, stateLimit - applier.stateBytes())) {
+        if (applier.retainedBytes() <= mostRetained() + Math.max(0, stateLimit - applier.stateBytes())) {
             release();
         } else {
             applier.hurrySnapshot();

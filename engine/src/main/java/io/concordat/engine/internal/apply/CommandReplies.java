@@ -93,10 +93,11 @@ final class CommandReplies {
 
     /**
      * A reconnected client may have missed events that were sent over its old connection. They must precede any newer
-     * event, because a client that sees a gap closes the connection again.
+     * event, because a client that sees a gap closes the connection again. A client before release 0.6 also discards
+     * events at each epoch of the cluster, even at one that this group skips.
      */
     private void greet(Routes.Route route, Bytes session, GroupMachine machine) {
-        if (route.greet()) {
+        if (route.greet(frames.namedEpoch())) {
             for (SessionEvents events : machine.unacknowledgedEvents(session)) {
                 route.connection().send(frames.events(events));
             }

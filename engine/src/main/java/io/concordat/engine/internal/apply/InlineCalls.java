@@ -21,13 +21,13 @@ final class InlineCalls {
     private final Loop loop;
     private final Clock clock;
     private final InlineTime time;
-    private final boolean allowed;
+    private final BooleanSupplier allowed;
     // Decaying sums, confined to the loop.
     private double requests;
     private double nanos;
     private volatile int fitting = FIRST_FITTING;
 
-    InlineCalls(Loop loop, Clock clock, InlineTime time, boolean allowed) {
+    InlineCalls(Loop loop, Clock clock, InlineTime time, BooleanSupplier allowed) {
         this.loop = loop;
         this.clock = clock;
         this.time = time;
@@ -52,7 +52,7 @@ final class InlineCalls {
      * @param fast whether the state machine calls all of them fast; asked on the loop
      */
     void execute(int count, BooleanSupplier fast, Runnable task) {
-        if (!allowed || count > fitting || !time.isLeft()) {
+        if (!allowed.getAsBoolean() || count > fitting || !time.isLeft()) {
             loop.execute(task);
             return;
         }

@@ -7,6 +7,8 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.GroupEpochs;
 import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.engine.internal.execution.Sessions.SessionEvents;
 import io.concordat.error.ErrorCode;
@@ -18,19 +20,36 @@ import io.concordat.transport.wire.ClientWire.Events;
 import io.concordat.transport.wire.ClientWire.QueryReply;
 import io.concordat.transport.wire.ClientWire.Replies;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The frames that one group sends to clients in one epoch. Thread-safe. */
 public final class ClientFrames {
     private final int group;
     private final long epoch;
+    private final Supplier<@Nullable Configuration> newest;
     private volatile long refusingIn;
     private volatile @Nullable SessionShares shares;
 
     public ClientFrames(int group, long epoch) {
+        this(group, epoch, () -> null);
+    }
+
+    /** {@code newest}: the configuration of the cluster, as far as the node has verified it. */
+    ClientFrames(int group, long epoch, Supplier<@Nullable Configuration> newest) {
+        this.newest = newest;
         this.group = group;
         this.epoch = epoch;
         this.refusingIn = epoch;
+    }
+
+    /** The epoch that results and events name now. */
+    public long namedEpoch() {
+        return named(epoch);
+    }
+
+    private long named(long own) {
+        return GroupEpochs.named(newest.get(), group, own);
     }
 
     /** Refusals name the epoch in which to try again. Results still name the one that has executed them. */
@@ -45,12 +64,11 @@ public final class ClientFrames {
 
     /** {@code leader}: 0 while unknown. */
     public Frame replies(BundleResult result, long index, int leader) {
-        Replies.Builder header = header(result.session(), result.kind(), result.count())
+        Replies.Builder header = withShare(header(result.session(), result.kind(), epoch), result.count())
                 .setFirstNumber(result.firstNumber())
                 .setCount(result.count())
                 .setLeader(leader)
-                .setIndex(index)
-                .setEpoch(epoch);
+                .setIndex(index);
         ErrorCode error = result.error();
         if (error != null) {
             header.setError(error.name()).setMessage(result.message());
@@ -58,13 +76,23 @@ public final class ClientFrames {
         return Frame.of(Frame.Kind.REPLIES, group, bytes(header.build()), result.results());
     }
 
-    private Replies.Builder header(Bytes session, Bundle.Kind kind, int commands) {
+    private Replies.Builder withShare(Replies.Builder header, int commands) {
         SessionShares present = shares;
-        return present == null ? header(session, kind) : header(session, kind).setShare(present.after(commands));
+        return present == null ? header : header.setShare(present.after(commands));
     }
 
-    private static Replies.Builder header(Bytes session, Bundle.Kind kind) {
-        return Replies.newBuilder().setSession(wrap(session)).setKind(kind.ordinal());
+    private Replies.Builder header(Bytes session, Bundle.Kind kind, long own) {
+        long named = named(own);
+        return Replies.newBuilder()
+                .setSession(wrap(session))
+                .setKind(kind.ordinal())
+                .setEpoch(named)
+                .setSkipped(named - own);
+    }
+
+    private QueryReply.Builder queryHeader(long id, long own) {
+        long named = named(own);
+        return QueryReply.newBuilder().setId(id).setEpoch(named).setSkipped(named - own);
     }
 
     /** Why a bundle has no results. */
@@ -81,7 +109,7 @@ public final class ClientFrames {
     }
 
     public Frame refused(Bundle bundle, Refusal why) {
-        Replies header = header(bundle.session(), bundle.kind(), bundle.count())
+        Replies header = withShare(header(bundle.session(), bundle.kind(), refusingIn), bundle.count())
                 .setFirstNumber(bundle.firstNumber())
                 .setCount(bundle.count())
                 .setError(why.error().name())
@@ -89,48 +117,40 @@ public final class ClientFrames {
                 .setLeader(why.leader())
                 .setNothingHappened(why.nothingHappened())
                 .setRetryAfterMillis(why.retryAfterMillis())
-                .setEpoch(refusingIn)
                 .build();
         return Frame.of(Frame.Kind.REPLIES, group, bytes(header), Bytes.EMPTY);
     }
 
     /** For a session that may wait for events: only a leader sends them, and this node does not lead any longer. */
     public Frame notLeader(Bytes session, int leader) {
-        Replies header = header(session, Bundle.Kind.KEEP_ALIVE)
+        Replies header = header(session, Bundle.Kind.KEEP_ALIVE, refusingIn)
                 .setError(ErrorCode.NOT_LEADER.name())
                 .setLeader(leader)
                 .setNothingHappened(true)
-                .setEpoch(refusingIn)
                 .build();
         return Frame.of(Frame.Kind.REPLIES, group, bytes(header), Bytes.EMPTY);
     }
 
     public Frame sessionEnded(Bytes session) {
-        Replies header = header(session, Bundle.Kind.KEEP_ALIVE)
+        Replies header = header(session, Bundle.Kind.KEEP_ALIVE, epoch)
                 .setError(ErrorCode.SESSION_UNKNOWN.name())
                 .setMessage("the session has ended")
-                .setEpoch(epoch)
                 .build();
         return Frame.of(Frame.Kind.REPLIES, group, bytes(header), Bytes.EMPTY);
     }
 
     public Frame answer(long id, long index, Bytes answer) {
-        QueryReply header = QueryReply.newBuilder()
-                .setId(id)
-                .setIndex(index)
-                .setEpoch(epoch)
-                .build();
+        QueryReply header = queryHeader(id, epoch).setIndex(index).build();
+
         return Frame.of(Frame.Kind.QUERY_REPLY, group, bytes(header), answer);
     }
 
     public Frame noAnswer(long id, Refusal why) {
-        QueryReply header = QueryReply.newBuilder()
-                .setId(id)
+        QueryReply header = queryHeader(id, refusingIn)
                 .setError(why.error().name())
                 .setMessage(why.message())
                 .setLeader(why.leader())
                 .setRetryAfterMillis(why.retryAfterMillis())
-                .setEpoch(refusingIn)
                 .build();
         return Frame.of(Frame.Kind.QUERY_REPLY, group, bytes(header), Bytes.EMPTY);
     }
@@ -163,11 +183,13 @@ public final class ClientFrames {
         ByteWriter payload =
                 new ByteWriter(list.stream().mapToInt(e -> 4 + e.length()).sum());
         list.forEach(payload::sized);
+        long named = namedEpoch();
         Events header = Events.newBuilder()
+                .setEpoch(named)
+                .setSkipped(named - epoch)
                 .setSession(wrap(events.session()))
                 .setFirstNumber(events.firstNumber())
                 .setCount(list.size())
-                .setEpoch(epoch)
                 .build();
         return Frame.of(Frame.Kind.EVENTS, group, bytes(header), payload.toBytes());
     }

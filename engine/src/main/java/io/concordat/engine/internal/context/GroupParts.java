@@ -12,9 +12,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The parts of one group at one node that outlast its epochs. */
 public final class GroupParts {
+    /** Requests may still be on their way through a replica that has left. */
+    private static final long STRAGGLERS_NANOS = 30_000_000_000L;
+
     public final NodeParts node;
     public final int id;
     public final String name;
@@ -37,6 +41,7 @@ public final class GroupParts {
 
     private final Map<String, Loop> loops = new TreeMap<>();
     private volatile boolean removed;
+    private @Nullable Budget pending; // under this
 
     public GroupParts(NodeParts node, OpenedGroup opened, PeerOutput peers) {
         this.node = node;
@@ -75,6 +80,7 @@ public final class GroupParts {
 
     /** Gives the threads of a removed group back. Completes when the tasks that it has submitted have ended. */
     public CompletableFuture<Void> releaseLoops() {
+        releasePending();
         List<Loop> own;
         synchronized (this) {
             own = List.copyOf(loops.values());
@@ -107,8 +113,23 @@ public final class GroupParts {
     }
 
     /** What this group may hold for clients in the epoch of {@code setup}. */
-    public Budget pendingBudget(HostSetup setup) {
-        return node.shared().pending(setup);
+    public synchronized Budget pendingBudget(HostSetup setup) {
+        releasePending();
+        pending = node.shared().pending(setup);
+        return pending;
+    }
+
+    /** A replica that has left drops requests without giving their bytes back, and the node's budget outlasts it. */
+    private synchronized void releasePending() {
+        Budget old = pending;
+        if (old != null) {
+            Runnable release = () -> old.giveBack(old.taken());
+            Loop lasting = loop;
+            lasting.execute(() -> {
+                release.run();
+                lasting.schedule(STRAGGLERS_NANOS, release);
+            });
+        }
     }
 
     /** Stops the whole node. Any thread, any number of times. */

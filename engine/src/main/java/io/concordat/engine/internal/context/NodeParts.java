@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.context;
 
+import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier;
@@ -31,6 +32,11 @@ public record NodeParts(
     /** Whether this node can leave epoch 0. */
     public boolean changes() {
         return !(epochs instanceof FixedEpoch);
+    }
+
+    /** The newest one of the whole cluster that this node has verified; null in epoch 0. */
+    public @Nullable Configuration newestConfiguration() {
+        return changes() ? epochs.known().configuration() : null;
     }
 
     public Verifier verifier() {

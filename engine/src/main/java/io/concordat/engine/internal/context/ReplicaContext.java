@@ -42,7 +42,7 @@ public record ReplicaContext(
                 start.group(),
                 start.history(),
                 start.log(),
-                new ClientFrames(parts.id, start.history().epoch()));
+                new ClientFrames(parts.id, start.history().epoch(), parts.node::newestConfiguration));
     }
 
     public GroupContext groupContext() {
@@ -117,6 +117,10 @@ public record ReplicaContext(
 
     public Conditions conditions() {
         return parts.conditions;
+    }
+
+    public NodeShares shares() {
+        return parts.node.shared().shares();
     }
 
     public Limits limits() {

@@ -22,11 +22,28 @@ public final class SharedByGroups {
     private final HostRuntime runtime;
 
     private final Map<Integer, Loop> protocolLoops = new TreeMap<>();
-    private final TreeMap<Long, Budget> pendingByEpoch = new TreeMap<>();
+    private final Budget pending = new Budget(0);
+    private long pendingBound; // under this
+    private volatile NodeShares shares;
 
-    public SharedByGroups(HostRuntime runtime) {
-        this.runtime = runtime;
+    /** {@code whole}: as for {@link #divide}. */
+    public SharedByGroups(HostSetup whole) {
+        this.runtime = whole.runtime();
         this.inlineTime = new InlineTime(runtime.workClock());
+        divide(whole);
+    }
+
+    /** Divides the buffers among the groups of {@code whole}, which is a setup with all groups, as that of group 0. */
+    public synchronized void divide(HostSetup whole) {
+        shares = NodeShares.of(whole);
+        long ofNode = EpochSettings.decode(whole.settings()).pendingOfNode();
+        pendingBound = ofNode == 0 ? whole.limits().pendingBytes() : ofNode;
+        pending.resize(pendingBound);
+        pending.separateParts(ofNode == 0);
+    }
+
+    NodeShares shares() {
+        return shares;
     }
 
     synchronized Loop protocolLoop(int group, String name) {
@@ -41,13 +58,9 @@ public final class SharedByGroups {
 
     /** What one group may hold for clients in the epoch of {@code setup}. */
     synchronized Budget pending(HostSetup setup) {
-        long ofNode = EpochSettings.decode(setup.settings()).pendingOfNode();
-        if (ofNode == 0) {
-            return new Budget(setup.limits().pendingBytes());
-        }
-        long epoch = setup.genesis().epoch();
-        // Groups differ by one epoch at most.
-        pendingByEpoch.headMap(epoch - 1).clear();
-        return pendingByEpoch.computeIfAbsent(epoch, same -> new Budget(ofNode)).part();
+        // A group may enter an epoch with larger commands before group 0 does.
+        pendingBound = Math.max(pendingBound, setup.limits().pendingBytes());
+        pending.resize(pendingBound);
+        return pending.part();
     }
 }

@@ -7,7 +7,9 @@ import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.crypto.Verifier;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,14 +29,31 @@ public final class EpochExchange {
     private final EpochLinks links;
     private final Verifier verifier;
     private final Consumer<EpochHistory> learned;
+    private final StoredConfigurations log;
+
+    /** The nodes for which the log is being read. */
+    private final Set<Integer> reading = new TreeSet<>();
+
     private final TreeMap<Integer, Long> answeredAt = new TreeMap<>();
     private final TreeMap<Integer, Long> forgedAt = new TreeMap<>();
     private EpochHistory known;
     private @Nullable Long announcedAt;
     private int informant;
 
+    /** A group keeps only its charter in the heap, but a certificate proves the whole configuration. */
+    public interface StoredConfigurations {
+        /** Calls {@code then} on the loop; with null if the log no longer has that of {@code epoch}. */
+        void read(long epoch, Consumer<@Nullable Configuration> then);
+    }
+
     /** {@code learned} gets each longer history, with or without its configuration. */
-    public EpochExchange(EpochHistory known, EpochLinks links, Verifier verifier, Consumer<EpochHistory> learned) {
+    public EpochExchange(
+            EpochHistory known,
+            EpochLinks links,
+            Verifier verifier,
+            StoredConfigurations log,
+            Consumer<EpochHistory> learned) {
+        this.log = log;
         this.known = known;
         this.links = links;
         this.verifier = verifier;
@@ -43,6 +62,13 @@ public final class EpochExchange {
 
     public EpochHistory known() {
         return known;
+    }
+
+    /** The log has entered the newest epoch of {@code stored}. */
+    public void entered(EpochHistory stored) {
+        if (stored.epoch() == known.epoch()) {
+            known = stored;
+        }
     }
 
     /** The node from which the newest certificate came; 0 for none. */
@@ -71,9 +97,22 @@ public final class EpochExchange {
         }
         answeredAt.put(from, now);
         if (ahead) {
-            links.send(from, new EpochMessage.Epochs(known.after(theirs.epoch())));
+            inform(from, theirs.epoch());
         } else {
             announceTo(from);
+        }
+    }
+
+    private void inform(int node, long theirs) {
+        EpochHistory history = known;
+        Configuration inHeap = history.certified();
+        if (inHeap != null || history.configuration() == null) {
+            links.send(node, new EpochMessage.Epochs(history.after(theirs, inHeap)));
+        } else if (reading.add(node)) {
+            log.read(history.epoch(), whole -> {
+                reading.remove(node);
+                links.send(node, new EpochMessage.Epochs(history.after(theirs, whole)));
+            });
         }
     }
 

@@ -105,7 +105,7 @@ public final class GroupMachine {
         Bytes configuration = state.get(GroupFacts.CONFIGURATION_KEY);
         this.membership = configuration == null ? null : Membership.decode(configuration);
         this.execution = new CurrentCommand(
-                sessions, machines.calls(), epoch.revision(), new GroupRights(epoch.rights(), context.group()));
+                sessions, machines.calls(), epoch.revision(), new GroupRights(epoch, context.group()));
         execution.batch(facts.index(), facts.effectiveNanos());
         EpochEnd marked = EpochEnd.read(state);
         this.end = marked != null && marked.ends(context) ? marked : null;

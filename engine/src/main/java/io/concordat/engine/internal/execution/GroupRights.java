@@ -2,9 +2,12 @@ package io.concordat.engine.internal.execution;
 
 import io.concordat.api.Access;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.RightsTable;
 import io.concordat.change.internal.RightsTable.Grant;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,15 +19,17 @@ public final class GroupRights {
     private static final int LONGEST_SHOWN = 200;
 
     private final RightsTable table;
+    private final Set<Bytes> onlyKeys;
     private final int group;
 
-    public GroupRights(RightsTable table, int group) {
-        this.table = table;
+    public GroupRights(EpochStart epoch, int group) {
+        this.table = epoch.rights();
+        this.onlyKeys = new TreeSet<>(epoch.onlyKeys());
         this.group = group;
     }
 
     boolean restrictsAnyone() {
-        return !table.isEmpty();
+        return !table.isEmpty() || !onlyKeys.isEmpty();
     }
 
     /**
@@ -32,6 +37,10 @@ public final class GroupRights {
      * The access is asked for only if the key is restricted.
      */
     public @Nullable String refusal(Bytes client, Supplier<Access> access) {
+        // Such a key gets no request into the log, but its sessions live on, and would collect events.
+        if (!onlyKeys.isEmpty() && !onlyKeys.contains(client)) {
+            return "this key has no right in this group";
+        }
         List<Grant> grants = table.byKey().get(client);
         if (grants == null) {
             return null;

@@ -90,7 +90,7 @@ final class EpochCatchUp {
         // A state that differs must not become the base of the next epoch.
         boolean next = replica != null
                 && !parts.standing.outvoted()
-                && replica.context.history().epoch() + 1 == known.epoch();
+                && replica.context.history().epoch() == known.previous(known.epoch());
         if (boundary.index() == 0
                 || (next && replica != null && replica.handed().index() >= boundary.index())) {
             abandon();
@@ -107,7 +107,7 @@ final class EpochCatchUp {
             tail = new TailFetch(
                     known.into(known.epoch()).handover(),
                     replica.handed(),
-                    replica.context.limits().entryCacheBytes() / 2,
+                    replica.context.shares().cacheBytes() / 2,
                     sources,
                     links);
         }

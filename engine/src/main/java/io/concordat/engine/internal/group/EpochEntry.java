@@ -96,8 +96,11 @@ public final class EpochEntry {
         this.current = current;
         this.owner = owner;
         this.entered = opened.begun() ? opened.known() : null;
-        this.oldestConfiguration =
-                Math.max(opened.known().since(), opened.known().epoch() - UNPRUNED_EPOCHS);
+        EpochHistory known = opened.known();
+        this.oldestConfiguration = known.epoch();
+        for (int i = 0; i < UNPRUNED_EPOCHS && oldestConfiguration > known.since(); i++) {
+            oldestConfiguration = known.previous(oldestConfiguration);
+        }
         this.stateLost = opened.log().recovery() instanceof Recovery.StateLoss;
     }
 
@@ -166,7 +169,7 @@ public final class EpochEntry {
                         || (state.last().index() == handover.index()
                                 && state.last().hash().equals(handover.hash())),
                 "epoch %d has ended at another entry here than at %d",
-                next.epoch() - 1,
+                handover.ended().epoch(),
                 handover.index());
         stateLost &= !lossEndsIn(next);
 
@@ -175,7 +178,7 @@ public final class EpochEntry {
         LogTail end = later == null
                 ? EpochRecords.firstPosition(next)
                 : later.mark().id().position();
-        LogWriter.Entered begun = new LogWriter.Entered(next, end, stateLost);
+        LogWriter.Entered begun = new LogWriter.Entered(next.stored(), end, stateLost);
         parts.node.writer().enter(parts.log, begun, records(next, source, marked), new LogWriter.Listener() {
             @Override
             public void written(long ioSeq) {
@@ -183,7 +186,7 @@ public final class EpochEntry {
                 owner.post(() -> {
                     if (marked != null) {
                         parts.snapshots.marks.marked(ioSeq, marked.index());
-                        parts.snapshots.prune(marked.index(), ioSeq, next);
+                        parts.snapshots.prune(marked.index(), ioSeq, begun.history());
                     }
                     start(begun, source, setup, state);
                 });
@@ -223,7 +226,7 @@ public final class EpochEntry {
             oldestConfiguration = stored;
         }
         oldestConfiguration = Math.max(from, oldestConfiguration);
-        return EpochRecords.deleteConfigurations(from, oldestConfiguration);
+        return EpochRecords.deleteConfigurations(next, from, oldestConfiguration);
     }
 
     /** The base of the ending epoch if the log still begins before it: frequent changes must not let the log grow. */

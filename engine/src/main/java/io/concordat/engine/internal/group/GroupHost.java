@@ -11,10 +11,12 @@ import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.RemovedGroup;
 import io.concordat.config.Membership;
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.context.Conditions;
 import io.concordat.engine.internal.context.GroupParts;
 import io.concordat.engine.internal.context.KeptSnapshots;
 import io.concordat.engine.internal.context.NodeParts;
+import io.concordat.engine.internal.context.NodeShares;
 import io.concordat.engine.internal.context.OpenedGroup;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaStart;
@@ -24,6 +26,7 @@ import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.idle.IdleGroups;
 import io.concordat.engine.internal.leading.Tenures;
+import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.peers.PeerTraffic;
 import io.concordat.engine.internal.replica.CatchUpServer;
 import io.concordat.engine.internal.replica.Replica;
@@ -110,7 +113,8 @@ public final class GroupHost {
         this.floor = opened.known().floor();
         this.current = new CurrentReplica(parts);
         this.entry = new EpochEntry(parts, current, opened, new FromEntry());
-        this.exchange = new EpochExchange(opened.known(), links, node.verifier(), this::learned);
+        this.exchange =
+                new EpochExchange(opened.known(), links, node.verifier(), this::readConfiguration, this::learned);
         this.catchUp = new EpochCatchUp(parts, current, entry, links, this::post);
         this.server = new CatchUpServer(parts);
         peers.engineMessagesTo((from, epoch, message, taken) -> parts.loop.execute(() -> {
@@ -220,6 +224,20 @@ public final class GroupHost {
             owner.learned(known);
         }
         wake();
+    }
+
+    private void readConfiguration(long epoch, Consumer<@Nullable Configuration> then) {
+        parts.node.readLoop().execute(() -> {
+            try {
+                Configuration stored = stopped
+                        ? null
+                        : EpochRecords.configuration(parts.node.setup().disk(), parts.id, epoch);
+                post(() -> then.accept(stored));
+            } catch (StorageException e) {
+                post(() -> parts.fail(
+                        "its configuration cannot be read: " + e.getMessage() + "; check the disk before a restart"));
+            }
+        });
     }
 
     private void noteRemoval(EpochHistory known) {
@@ -337,6 +355,11 @@ public final class GroupHost {
             current.ifPresent(now -> now.awaits(position));
         }
         return read;
+    }
+
+    /** The node has other {@link NodeShares}. */
+    public void sharesChanged() {
+        post(() -> current.ifPresent(Replica::followShares));
     }
 
     /** Free space has fallen below the reserve, or there is room again. */
@@ -461,6 +484,8 @@ public final class GroupHost {
 
         @Override
         public void start(ReplicaStart start, boolean together) {
+            exchange.entered(start.history());
+            peers.know(exchange.known());
             Replica replica = newReplica(start);
             replica.start();
             current.replace(replica);

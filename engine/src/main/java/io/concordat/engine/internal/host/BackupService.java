@@ -4,6 +4,7 @@ import io.concordat.api.Condition;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.GroupEpochs;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.StoredSnapshots;
 import io.concordat.engine.internal.group.GroupHost;
@@ -45,8 +46,12 @@ record BackupService(HostedGroups groups) {
         List<StoredSnapshots.Stored> stored = group.parts.snapshots.store.manifests().stream()
                 .filter(each -> group.parts.standing.vouchesFor(each.index()))
                 .limit(StoredSnapshots.MAX_SNAPSHOTS)
-                .map(each ->
-                        new StoredSnapshots.Stored(each.id(), each.membership().epoch()))
+                .map(each -> new StoredSnapshots.Stored(
+                        each.id(),
+                        GroupEpochs.named(
+                                groups.history().configuration(),
+                                number,
+                                each.membership().epoch())))
                 .toList();
         CompletableFuture<Long> seen = new CompletableFuture<>();
         if (replica == null || group.conditions().holds(Condition.MACHINE_BLOCKED)) {

@@ -1,12 +1,12 @@
 package io.concordat.engine.internal.host;
 
 import io.concordat.api.Condition;
-import io.concordat.bytes.ByteWriter;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.FrameLimits;
+import io.concordat.change.internal.GroupEpochs;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.GroupRules;
 import io.concordat.change.internal.NodeReport;
@@ -32,8 +32,6 @@ import java.util.concurrent.CompletableFuture;
  * stop the next epoch is tried before the node signs. Thread-safe; it may wait for the disk.
  */
 final class ChangeReadiness {
-    /** Of a member's statement or signature, and of its place in a handover. */
-    private static final int BYTES_PER_MEMBER = 160;
 
     private final HostedGroups groups;
     private final NodeParts node;
@@ -55,7 +53,10 @@ final class ChangeReadiness {
                     replica == null
                             ? new NodeReport.Progress(-1, false, 0, waiting)
                             : new NodeReport.Progress(
-                                    replica.context.history().epoch(),
+                                    GroupEpochs.named(
+                                            present,
+                                            group.parts.id,
+                                            replica.context.history().epoch()),
                                     replica.settled(),
                                     replica.applier.applied(),
                                     waiting));
@@ -65,7 +66,7 @@ final class ChangeReadiness {
                 node.setup().self(), present, clusterNanos, node.epochs().abilities(), progress);
     }
 
-    /** Empty if the group is ready. A state loss is no obstacle: the change ends it. */
+    /** Empty if the group is ready. A state loss is no obstacle: a change that concerns the group ends it. */
     private String waiting(GroupHost group, Configuration present) {
         SortedMap<String, String> conditions = new TreeMap<>(group.conditions().all());
         conditions.remove(Condition.RECOVERY);
@@ -75,7 +76,7 @@ final class ChangeReadiness {
             return code + ": " + conditions.get(code);
         }
         boolean inPlace = replica != null
-                && replica.context.history().epoch() == present.epoch()
+                && replica.context.history().epoch() == present.epochOf(group.parts.id)
                 && replica.settled()
                 && !replica.applier.hasEnded()
                 && groups.history().epoch() == present.epoch();
@@ -114,11 +115,17 @@ final class ChangeReadiness {
             }
         }
         HostSetup setup = checked(next);
-        requireStatesFit(present, staying(next), setup);
+        requireStatesFit(
+                present,
+                staying(next).stream()
+                        .filter(group -> GroupEpochs.concerns(next, group.parts.id))
+                        .toList(),
+                setup);
         boolean othersContinue = GroupRules.leavesOthersAlone(present, next);
 
         Signer signer = Objects.requireNonNull(node.signer(groups.history(), present.epoch()), "its key is missing");
         return CompletableFuture.allOf(next.groups().stream()
+                        .filter(group -> GroupEpochs.concerns(next, group.id()))
                         .filter(group ->
                                 !othersContinue || !present.group(group.id()).equals(Optional.of(group)))
                         .map(new MachineTrial(groups, present, next, setup)::run)
@@ -140,6 +147,10 @@ final class ChangeReadiness {
             throw new StartRefused(ErrorCode.WRONG_VERSION, "its release has no engine revision " + next.revision());
         }
         node.epochs().check(next);
+        // Charters differ from the whole in the same ways, so one of them is tried.
+        node.epochs()
+                .setup(next.charterOf(
+                        next.groups().get(next.groups().size() - 1).id()));
         HostSetup setup = node.epochs().setup(next);
         setup.protocol().check(setup.genesis(), setup.settings(), setup.limits());
         String tooLarge = FrameLimits.of(setup.limits(), next.roster().members().size())
@@ -151,9 +162,7 @@ final class ChangeReadiness {
                     ErrorCode.USAGE, Advice.with(tooLarge, "Set the limits that depend on each other in one command."));
         }
         // The other groups get the configuration and the certificate in one bundle. Later changes must fit too.
-        int bytes = next.encode().length()
-                + next.roster().encode(new ByteWriter(1_024)).size()
-                + (next.roster().members().size() + 4) * BYTES_PER_MEMBER;
+        int bytes = ChangeRules.bundleBytes(next);
         int room =
                 Math.min(groups.setup().limits().bundleBytes(), setup.limits().bundleBytes());
         if (bytes > room) {

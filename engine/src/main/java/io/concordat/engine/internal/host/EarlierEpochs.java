@@ -79,7 +79,7 @@ record EarlierEpochs(EpochHost epochs, HostSetup host, EpochHistory history, Sna
         long epoch = history.epochAt(restored == null ? 1 : restored.manifest().index() + 1);
         LOG.info("The entries from epoch {} on are executed again, up to {}", epoch, boundary.index());
         EndedState ended = execute(log, epoch, first(log, epoch, restored));
-        while (++epoch < history.epoch()) {
+        for (epoch = history.following(epoch); epoch < history.epoch(); epoch = history.following(epoch)) {
             HostSetup setup = setup(epoch);
             ended = execute(
                     log,
@@ -114,7 +114,7 @@ record EarlierEpochs(EpochHost epochs, HostSetup host, EpochHistory history, Sna
     }
 
     private EndedState execute(OpenedLog log, long epoch, GroupMachine machine) throws StorageException {
-        LogTail end = history.boundary(epoch + 1);
+        LogTail end = history.boundary(history.following(epoch));
         machine.judgeChangesBy(new ChangeJudge(history.upTo(epoch), host.verifier()));
         while (machine.appliedIndex() < end.index()) {
             List<LogEntry> entries = log.log().read(machine.appliedIndex() + 1, end.index(), READ_BYTES);
@@ -135,7 +135,7 @@ record EarlierEpochs(EpochHost epochs, HostSetup host, EpochHistory history, Sna
         if (configuration == null) {
             throw new StorageException(ErrorCode.STORAGE_FAILED, "the configuration of epoch " + epoch + " is missing");
         }
-        return epochs.setup(configuration);
+        return epochs.setup(configuration.charterOf(history.group()));
     }
 
     private MachineSource machines(HostSetup setup, boolean newRules) {

@@ -5,7 +5,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochStart;
-import io.concordat.change.internal.RightsTable;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.EnrolledKeys;
 import io.concordat.engine.internal.execution.GroupRights;
@@ -16,7 +15,7 @@ public final class FeedRights {
     private final long epoch;
     private final boolean provesKeys;
     private final EnrolledKeys keys;
-    private final RightsTable table;
+    private final EpochStart start;
 
     /** {@code first} is the setup with which the node has started. It holds the keys while there is no later epoch. */
     public FeedRights(HostSetup first, EpochHistory history) {
@@ -24,7 +23,7 @@ public final class FeedRights {
         this.epoch = history.epoch();
         this.provesKeys = first.signing() || first.facts().tls();
         this.keys = new EnrolledKeys(newest == null ? first.genesis() : newest.membership(), newest, first.verifier());
-        this.table = newest == null ? RightsTable.NONE : EpochStart.of(newest).rights();
+        this.start = newest == null ? EpochStart.PLAIN : EpochStart.of(newest);
     }
 
     public long epoch() {
@@ -40,6 +39,6 @@ public final class FeedRights {
         if (provesKeys && !keys.isClient(key)) {
             return "the key is not enrolled, or has been revoked";
         }
-        return new GroupRights(table, group).refusal(key, () -> Access.READ_ALL);
+        return new GroupRights(start, group).refusal(key, () -> Access.READ_ALL);
     }
 }

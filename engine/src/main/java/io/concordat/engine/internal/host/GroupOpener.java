@@ -4,6 +4,7 @@ import io.concordat.batch.GroupContext;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.GroupEpochs;
 import io.concordat.config.Limits;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
@@ -64,7 +65,7 @@ public final class GroupOpener {
             EpochHistory origin =
                     new EpochHistory(host.cluster(), epochs.first().roster());
             EpochHistory deciding = naming("0", () -> Objects.requireNonNull(stored(origin)));
-            long newest = Math.max(deciding.epoch(), epochs.known().epoch());
+            EpochHistory newest = epochs.known().epoch() > deciding.epoch() ? epochs.known() : deciding;
             List<GroupDefinition> groups = naming("0", () -> withoutRemoved(configuration(deciding)));
             GroupDefinition main = groups.get(0);
             List<OpenedGroup> opened = new ArrayList<>();
@@ -181,15 +182,37 @@ public final class GroupOpener {
         return new OpenedGroup(group, entered, true, log, snapshots(group), null, null);
     }
 
-    /** Adds the state to the {@code files} of a group, if its epoch still runs. */
-    private OpenedGroup restore(OpenedGroup files, long newest) throws IOException, StartRefused {
+    /** Adds the state to the {@code files} of a group, if its epoch may still run. {@code decided} is of group 0. */
+    private OpenedGroup restore(OpenedGroup files, EpochHistory decided) throws IOException, StartRefused {
+        EpochHistory entered = files.known();
+        if (!files.begun()) {
+            return files;
+        }
+        if (runs(entered, files.log(), decided)) {
+            return withState(files, decided.epoch());
+        }
+        if (entered.group() == 0
+                || entered.epoch() == 0
+                || configuration(entered).revision() < GroupEpochs.REVISION) {
+            return files;
+        }
+        // The group may have skipped the epochs between, and then its handover may need this node's vote.
+        try {
+            return withState(files, decided.epoch());
+        } catch (StartRefused e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                throw e;
+            }
+            return files;
+        }
+    }
+
+    private OpenedGroup withState(OpenedGroup files, long newest) throws IOException, StartRefused {
         GroupDefinition group = files.definition();
         EpochHistory entered = files.known();
         OpenedLog log = files.log();
         SnapshotStore store = files.store();
-        if (!files.begun() || !runs(entered, log, newest)) {
-            return files;
-        }
+
         HostSetup setup = epochs.setup(configuration(entered));
         ExecutionRules rules =
                 entered.epoch() == 0 ? RulesCheck.rules(setup, ReplicaStart.group(setup, group.id())) : null;
@@ -213,7 +236,10 @@ public final class GroupOpener {
         // A snapshot that the last stop interrupted may have filled the disk.
         store.sweep();
         List<RecordOp.Put> ownMessages = OwnMessages.load(
-                log, setup, restored == null ? 0 : restored.manifest().index());
+                log,
+                setup,
+                restored == null ? 0 : restored.manifest().index(),
+                host.limits().entryCacheBytes());
         return new OpenedGroup(
                 group,
                 entered,
@@ -225,16 +251,19 @@ public final class GroupOpener {
     }
 
     /**
-     * Groups differ by one epoch at most, so an epoch two before the newest has ended in all of them, and its code may
-     * be gone. So may the code of epoch 0 at a node that is new or was wiped.
+     * Whether the node must have the code of the log's epoch. A change begins only when all groups have followed the
+     * one before, so older code may be gone. So may the code of epoch 0 at a node that is new or was wiped.
      */
-    private boolean runs(EpochHistory entered, OpenedLog log, long newest) {
+    private boolean runs(EpochHistory entered, OpenedLog log, EpochHistory decided) {
+        long newest = decided.epoch();
         if (entered.epoch() == 0 && newest > 0) {
             return newest == 1
                     && entered.roster().member(host.self()).isPresent()
                     && !(log.recovery() instanceof Recovery.StateLoss);
         }
-        return newest <= entered.epoch() + 1;
+        Configuration listing = decided.configuration();
+        return newest <= entered.epoch() + 1
+                || (listing != null && listing.epochOf(entered.group()) == entered.epoch());
     }
 
     /** Opens the group under the rules of {@code setup}, as it was when execution continues. */

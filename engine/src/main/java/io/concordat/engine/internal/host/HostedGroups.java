@@ -10,6 +10,7 @@ import io.concordat.engine.internal.context.CryptoCounters;
 import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.engine.internal.context.OpenedGroup;
 import io.concordat.engine.internal.context.PeerIncarnations;
+import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.context.SharedByGroups;
 import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.engine.internal.group.GroupHost;
@@ -40,6 +41,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +64,6 @@ public final class HostedGroups {
     private volatile Configuration configuration;
     private volatile HostSetup newest;
 
-    private volatile long preparedFor;
     private volatile boolean diskFull;
     private boolean closed; // under this
     private long settled; // under this
@@ -104,6 +105,10 @@ public final class HostedGroups {
                 incarnation,
                 starts,
                 logs.stream().flatMap(log -> log.peers().stream()).toList());
+        ReplicaStart main = opened.get(0).start();
+        // The log of group 0 may be ahead of the files from which the setup was made.
+        HostSetup whole =
+                main != null && main.history().epoch() > setup.genesis().epoch() ? main.setup() : setup;
         Loop readLoop = runtime.newLoop("log-read");
         LogWriter writer = new LogWriter(runtime.newLoop("log"), setup.disk(), runtime.clock(), epochs::raiseFormat);
         return new HostedGroups(
@@ -114,7 +119,7 @@ public final class HostedGroups {
                         readLoop,
                         incarnations,
                         new CryptoCounters(),
-                        new SharedByGroups(runtime),
+                        new SharedByGroups(whole),
                         failed),
                 new IdleGroups(setup, incarnations, epochs.electionTurns()),
                 opener,
@@ -170,7 +175,7 @@ public final class HostedGroups {
         return configuration;
     }
 
-    /** Of the newest epoch that a group has prepared for. */
+    /** Of the newest epoch that group 0 has prepared for. */
     public HostSetup setup() {
         return newest;
     }
@@ -248,13 +253,15 @@ public final class HostedGroups {
         queueHandovers();
     }
 
+    private boolean isBehind(GroupHost group) {
+        EpochHistory entered = group.entry.entered();
+        return entered == null || entered.epoch() < newestKnown().epochOf(group.parts.id);
+    }
+
     private void queueHandovers() {
         handovers.begin(
                 groups.values().stream()
-                        .filter(group -> {
-                            EpochHistory entered = group.entry.entered();
-                            return group.parts.id != 0 && entered != null && entered.epoch() < decided.epoch();
-                        })
+                        .filter(group -> group.parts.id != 0 && group.entry.entered() != null && isBehind(group))
                         .map(group -> group.parts.id)
                         .toList(),
                 node.now());
@@ -338,7 +345,7 @@ public final class HostedGroups {
                 // A node that was away or wiped is greeted under keys that it learns of only now.
                 history.roster().members().forEach(member -> examine(member.node()));
                 node.epochs().learned(history);
-                groups.values().forEach(GroupHost::wake);
+                groups.values().stream().filter(HostedGroups.this::isBehind).forEach(GroupHost::wake);
             }
         }
 
@@ -349,7 +356,7 @@ public final class HostedGroups {
 
         @Override
         public void entered(int group, long epoch) {
-            int next = epoch == decided.epoch() ? handovers.entered(group, node.now()) : 0;
+            int next = epoch == newestKnown().epochOf(group) ? handovers.entered(group, node.now()) : 0;
             GroupHost admitted = next == 0 ? null : groups.get(next);
             if (admitted != null) {
                 admitted.wake();
@@ -358,21 +365,19 @@ public final class HostedGroups {
 
         @Override
         public void prepare(EpochHistory next, boolean stateLost, Consumer<HostSetup> then) {
-            HostSetup prepared = newest;
-            // The pool may be busy with the snapshots of other groups.
-            if (next.group() != 0
-                    && preparedFor == next.epoch()
-                    && prepared.genesis().epoch() == next.epoch()) {
-                then.accept(prepared);
-                return;
-            }
-            node.setup().runtime().pool().execute(() -> {
+            // The pool may be busy with the snapshots of other groups, so it gets only what may wait for the disk.
+            boolean writes = next.group() == 0 || configuration.epoch() == 0;
+            Executor executor = writes ? node.setup().runtime().pool() : Runnable::run;
+            executor.execute(() -> {
                 try {
                     HostSetup setup = node.epochs().setup(Objects.requireNonNull(next.configuration()));
-                    node.epochs().raiseFormat();
+                    if (writes) {
+                        node.epochs().raiseFormat();
+                    }
                     if (next.group() == 0) {
                         newest = setup;
-                        preparedFor = next.epoch();
+                        node.shared().divide(setup);
+                        groups.values().forEach(GroupHost::sharesChanged);
                         addGroups(next, stateLost, () -> then.accept(setup));
                     } else {
                         then.accept(setup);
@@ -404,7 +409,7 @@ public final class HostedGroups {
                     node.epochs().entered(now);
                 }
                 if (now.epoch() > settled
-                        && groups.values().stream().allMatch(group -> settledIn(group, now.epoch()))) {
+                        && groups.values().stream().allMatch(group -> settledIn(group, now.epochOf(group.parts.id)))) {
                     settled = now.epoch();
                     node.epochs().settled(now);
                 }

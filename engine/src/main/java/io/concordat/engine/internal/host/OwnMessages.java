@@ -20,12 +20,14 @@ final class OwnMessages {
      * read from the log anyway.
      *
      * @param restored the index after which the log is executed again
+     * @param cacheBytes the group's share of the node's cache
      */
-    static List<RecordOp.Put> load(OpenedLog opened, HostSetup host, long restored) throws StorageException {
+    static List<RecordOp.Put> load(OpenedLog opened, HostSetup host, long restored, int cacheBytes)
+            throws StorageException {
         RecordLog log = opened.log();
         List<RecordOp.Put> messages =
                 new ArrayList<>(log.records(RecordKind.OWN_MESSAGE, 0, Long.MAX_VALUE, Integer.MAX_VALUE));
-        long room = host.limits().entryCacheBytes() / 8;
+        long room = cacheBytes / 8;
         long after = host.protocol().bodiesAfter(messages);
         while (after < Long.MAX_VALUE) {
             List<RecordOp.Put> bodies = log.records(RecordKind.BODY, after + 1, Long.MAX_VALUE, READ_BYTES);

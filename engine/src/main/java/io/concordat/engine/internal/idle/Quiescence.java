@@ -105,7 +105,7 @@ public final class Quiescence {
     }
 
     private List<Long> present() {
-        boolean free = context.setup().groups().size() <= SharedHeartbeat.MOST_STATES && unoccupied.getAsBoolean();
+        boolean free = context.shares().groups() <= SharedHeartbeat.MOST_STATES && unoccupied.getAsBoolean();
         return free ? protocol.quiescentState() : List.of();
     }
 

@@ -225,14 +225,18 @@ public final class Admission {
         }
         boolean allowed = bundle.kind() != Bundle.Kind.END || client.admin() || keys.isInvitedTo(bundle);
         if (!allowed || (provesKeys() && !keys.maySend(bundle))) {
-            return new ClientFrames.Refusal(
-                    ErrorCode.WRONG_IDENTITY, "the key is not enrolled for this kind of request");
+            return new ClientFrames.Refusal(ErrorCode.WRONG_IDENTITY, notEnrolled(" for this kind of request"));
         }
         if (bundle.payload().length() > limits.bundleBytes() || bundle.count() > limits.bundleCommands()) {
             return new ClientFrames.Refusal(
                     ErrorCode.MALFORMED, "the bundle exceeds limits.bundle-bytes or limits.bundle-commands");
         }
         return null;
+    }
+
+    /** A charter names only the keys with a right in its group. */
+    private String notEnrolled(String purpose) {
+        return "the key is not enrolled" + purpose + (context.groupId() == 0 ? "" : ", or has no right in this group");
     }
 
     /**
@@ -286,7 +290,7 @@ public final class Admission {
             return;
         }
         if (provesKeys() && !keys.isClient(client.clientKey())) {
-            refuse(client, header, new ClientFrames.Refusal(ErrorCode.WRONG_IDENTITY, "the key is not enrolled"));
+            refuse(client, header, new ClientFrames.Refusal(ErrorCode.WRONG_IDENTITY, notEnrolled("")));
             return;
         }
         Bytes query = frame.joinedPayload();

@@ -344,10 +344,10 @@ public final class PendingBundles {
             this.mostOfKey = limits.sessionsPerClient();
         }
 
-        /** {@code greeted}, the applier's: whether older events were sent again over this connection. */
+        /** {@code greetedIn}, the applier's: the epoch in which older events were sent again over this connection. */
         public static final class Route {
             private final ClientConnection connection;
-            private boolean greeted;
+            private long greetedIn = -1;
 
             private Route(ClientConnection connection) {
                 this.connection = connection;
@@ -357,10 +357,10 @@ public final class PendingBundles {
                 return connection;
             }
 
-            /** Returns true the first time. */
-            public boolean greet() {
-                boolean first = !greeted;
-                greeted = true;
+            /** Returns true the first time in each epoch. */
+            public boolean greet(long epoch) {
+                boolean first = greetedIn != epoch;
+                greetedIn = epoch;
                 return first;
             }
         }

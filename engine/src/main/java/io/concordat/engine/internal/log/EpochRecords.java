@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +78,7 @@ public final class EpochRecords {
             if (history.epoch() != entered[0] || history.configuration() == null) {
                 throw new MalformedException("a certificate or the configuration is missing");
             }
-            return history;
+            return history.stored();
         } catch (MalformedException e) {
             throw LogContents.damaged(group, RecordKind.EXECUTION_RULES, 2 * entered[0], e);
         }
@@ -115,8 +114,9 @@ public final class EpochRecords {
     }
 
     /** Deletes the configurations of the epochs from {@code from} up to, and without, {@code to}. */
-    public static List<RecordOp> deleteConfigurations(long from, long to) {
-        return LongStream.range(Math.max(1, from), to)
+    public static List<RecordOp> deleteConfigurations(EpochHistory history, long from, long to) {
+        return history.epochsAfter(from - 1)
+                .takeWhile(epoch -> epoch < to)
                 .<RecordOp>mapToObj(
                         epoch -> new RecordOp.Delete(RecordKind.EXECUTION_RULES, 2 * epoch + 1, 2 * epoch + 2))
                 .toList();
@@ -202,13 +202,13 @@ public final class EpochRecords {
 
     private static List<RecordOp.Put> epochs(EpochHistory history, long stored) {
         List<RecordOp.Put> ops = new ArrayList<>();
-        for (long epoch = Math.max(stored, history.since()) + 1; epoch <= history.epoch(); epoch++) {
+        for (long epoch : history.epochsAfter(Math.max(stored, history.since())).toArray()) {
             ops.add(record(
                     2 * epoch, history.into(epoch).encode(new ByteWriter(1_024)).toBytes()));
         }
         ops.add(record(
                 2 * history.epoch() + 1,
-                Objects.requireNonNull(history.configuration()).encode()));
+                Objects.requireNonNull(history.certified()).encode()));
         return ops;
     }
 

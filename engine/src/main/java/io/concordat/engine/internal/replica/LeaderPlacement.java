@@ -40,10 +40,12 @@ final class LeaderPlacement {
     private final long waitNanos;
 
     /** Empty if no voter is wanted more than another. */
-    private final List<Integer> order;
+    private List<Integer> order = List.of();
 
     /** The voters that are wanted more than this one, the best first. */
-    private final List<Integer> wanted;
+    private List<Integer> wanted = List.of();
+
+    private boolean spreads;
 
     private Loop.@Nullable Timer timer;
     private long timerAt;
@@ -61,16 +63,33 @@ final class LeaderPlacement {
         // Under PBFT a move could return to a primary that the others have replaced for good reason.
         boolean stay = context.everyMember() || !context.votes() || epoch.revision() < LeaderPriorities.REVISION;
         this.waitNanos = stay ? 0 : setup.settings().durationNanos(LeaderPriorities.MOVE_AFTER, "10s");
+        this.lookAt = context.now();
+        rank();
+    }
+
+    /** Groups may have been added or removed. */
+    void followShares() {
+        if (spreads != hasManyGroups()) {
+            rank();
+        }
+    }
+
+    private boolean hasManyGroups() {
+        return context.shares().groups() >= MANY_GROUPS;
+    }
+
+    private void rank() {
+        HostSetup setup = context.setup();
+        EpochStart epoch = EpochSettings.decode(setup.settings());
         int own = epoch.priorities().of(setup.self());
-        boolean spreads = setup.groups().size() >= MANY_GROUPS;
-        this.order = waitNanos != 0 && (spreads || !epoch.priorities().byNode().isEmpty())
+        spreads = hasManyGroups();
+        order = waitNanos != 0 && (spreads || !epoch.priorities().byNode().isEmpty())
                 ? LeaderOrder.of(setup.genesis(), context.groupId(), setup.settings())
                 : List.of();
-        this.wanted = order.stream()
+        wanted = order.stream()
                 .takeWhile(node -> node != setup.self())
                 .filter(node -> spreads || epoch.priorities().of(node) > own)
                 .toList();
-        this.lookAt = context.now();
     }
 
     /** The best fit member to take over from a leader that stops; 0 lets the protocol choose. */

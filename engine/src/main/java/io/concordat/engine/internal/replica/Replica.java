@@ -38,6 +38,7 @@ import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.internal.Logs;
+import io.concordat.runtime.internal.ResizableCache;
 import io.concordat.transport.Transport;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.List;
@@ -167,7 +168,22 @@ public final class Replica extends ReplicaLoop {
                 this::roleChanged);
         this.placement = new LeaderPlacement(context, this, protocol, admin);
         this.leaderWork = new LeaderWork(context, protocol, applier, batcher, readiness);
+        resizeCache();
         refreshStatus();
+    }
+
+    /** Takes over the present {@link ReplicaContext#shares}. A sleeping replica gives its memory back too. */
+    public void followShares() {
+        post(() -> {
+            resizeCache();
+            placement.followShares();
+        });
+    }
+
+    private void resizeCache() {
+        if (protocol instanceof ResizableCache cache) {
+            cache.resizeCache(context.shares().cacheBytes());
+        }
     }
 
     private void received(int from, Message message, Runnable taken) {

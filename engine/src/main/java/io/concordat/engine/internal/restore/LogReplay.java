@@ -89,8 +89,8 @@ public final class LogReplay {
         LoadedSnapshot loaded = snapshot();
         long index = loaded == null ? 0 : loaded.manifest().index();
         this.epoch = history.epochAt(index + 1);
-        Settings agreed = configuration().settings();
-        Settings rules = EpochSettings.of(configuration());
+        Settings agreed = charter().settings();
+        Settings rules = EpochSettings.of(charter());
         MachineSource machines = machines(epoch == 0 && requireSameRules(index));
         this.machine = loaded == null
                 ? GroupMachine.empty(history.context(epoch), code.limits(agreed), rules, machines)
@@ -143,13 +143,13 @@ public final class LogReplay {
             if (machine.end() == null) {
                 throw failed("entry " + machine.appliedIndex() + " has not ended epoch " + epoch + " here");
             }
-            epoch++;
-            Settings agreed = configuration().settings();
+            epoch = history.following(epoch);
+            Settings agreed = charter().settings();
             machine = GroupMachine.continuing(
                     machine.freeze(),
                     history.context(epoch),
                     code.limits(agreed),
-                    EpochSettings.of(configuration()),
+                    EpochSettings.of(charter()),
                     machines(false));
             judgeChanges();
         }
@@ -196,9 +196,9 @@ public final class LogReplay {
         if (record == null) {
             return false;
         }
-        Settings agreed = configuration().settings();
+        Settings agreed = charter().settings();
         String version = MachineSource.version(definition().name(), code.machines(definition(), configuration()));
-        ExecutionRules now = ExecutionRules.of(code.limits(agreed), EpochSettings.of(configuration()), version);
+        ExecutionRules now = ExecutionRules.of(code.limits(agreed), EpochSettings.of(charter()), version);
         ExecutionRules before = ExecutionRules.decode(record.slice(Long.BYTES, record.length() - Long.BYTES));
         if (!before.equals(now)) {
             throw new StorageException(
@@ -219,6 +219,10 @@ public final class LogReplay {
         return found;
     }
 
+    private Configuration charter() throws StorageException {
+        return configuration().charterOf(history.group());
+    }
+
     private GroupDefinition definition() throws StorageException {
         return configuration().group(history.group()).orElseThrow();
     }
@@ -226,7 +230,7 @@ public final class LogReplay {
     private MachineSource machines(boolean newRules) throws StorageException {
         GroupDefinition group = definition();
         return new MachineSource(
-                code.machines(group, configuration()), new MachineCalls(group.name()), newRules, checkpoints);
+                code.machines(group, charter()), new MachineCalls(group.name()), newRules, checkpoints);
     }
 
     private static StorageException failed(String why) {

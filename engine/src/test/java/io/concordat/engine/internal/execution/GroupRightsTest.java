@@ -73,16 +73,23 @@ class GroupRightsTest {
     }
 
     private void start(StateMachine machine, Right... rights) {
+        startInCharterOf(0, machine, rights);
+    }
+
+    private void startInCharterOf(int owner, StateMachine machine, Right... rights) {
         Configuration configuration = Configuration.first(
                         new Roster("raft", List.of(new ClusterMember(1, Hash.ZERO.bytes(), true, "", 0, 0, ""))),
-                        List.of(new EnrolledClient("shop", shop.key(), false)),
+                        List.of(
+                                new EnrolledClient("shop", shop.key(), false),
+                                new EnrolledClient("free", free.key(), true)),
                         List.of(
                                 new GroupDefinition(0, "main", List.of(), List.of("1"), 0),
                                 new GroupDefinition(1, "own", List.of(), List.of("1"), 0)),
                         Settings.NONE,
                         Revisions.NEWEST)
                 .next()
-                .withRights(shop.key(), List.of(rights));
+                .withRights(shop.key(), List.of(rights))
+                .charterOf(owner);
         group = GroupMachine.empty(CONTEXT, Limits.DEFAULTS, EpochSettings.of(configuration), () -> machine);
         group.apply(LogChain.append(Hash.ZERO, 0, Batch.configuration(1, 0, 0, configuration.membership()), CONTEXT));
         batch(shop.open(1_000), free.open(1_000));
@@ -156,5 +163,14 @@ class GroupRightsTest {
     void aKeyWithoutItsLastRightCanDoNothing() {
         start(new Naming());
         assertThat(run(shop.commands(1, "a"))).isEqualTo(REFUSED);
+    }
+
+    @Test
+    void theSessionOfAKeyOutsideTheCharterGetsNothing() {
+        startInCharterOf(1, new Naming(), Right.write("main", ""));
+
+        assertThat(heard("a")).isEmpty();
+        assertThat(run(shop.commands(1, "b"))).isEqualTo(REFUSED);
+        assertThat(executed).containsExactly("a");
     }
 }

@@ -90,7 +90,7 @@ class FastCommandTest {
                     stage.newLoop("read"),
                     null,
                     new CryptoCounters(),
-                    new SharedByGroups(setup.runtime()),
+                    new SharedByGroups(setup),
                     reason -> {});
             ReplicaContext home = new ReplicaContext(
                     new GroupParts(node, opened, new PeerTraffic(node, opened.known())), opened.start());

@@ -11,6 +11,7 @@ import io.concordat.runtime.HostRuntime.RandomSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** False answers to {@code EpochMessage.FetchEntries}. Not thread-safe. */
@@ -83,11 +84,14 @@ final class ForgedEntries {
         }
     }
 
-    /** A tail belongs to the epoch before that of its envelope. */
+    /** A tail belongs to an epoch before that of its envelope. */
     private static GroupContext contextOf(LogEntry entry, Hash previous, GroupContext present) {
-        Hash link = LogChain.link(previous, entry.term(), entry.batch().digest(present));
-        return link.equals(entry.hash()) || present.epoch() == 0
-                ? present
-                : new GroupContext(present.cluster(), present.group(), present.epoch() - 1);
+        return LongStream.iterate(present.epoch(), epoch -> epoch >= 0, epoch -> epoch - 1)
+                .mapToObj(epoch -> new GroupContext(present.cluster(), present.group(), epoch))
+                .filter(context -> LogChain.link(
+                                previous, entry.term(), entry.batch().digest(context))
+                        .equals(entry.hash()))
+                .findFirst()
+                .orElse(present);
     }
 }

@@ -8,6 +8,7 @@ import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Revisions;
+import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.ChangeFeed;
@@ -25,6 +26,7 @@ import io.concordat.simulation.internal.world.Configurations;
 import io.concordat.simulation.internal.world.SimulatedWorld;
 import io.concordat.transport.Transport;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -91,7 +93,7 @@ final class SimulatedEpochHost implements EpochHost {
                 configuration.membership(),
                 true,
                 EpochSettings.of(configuration),
-                Configurations.limits(configuration, world.limits),
+                limits(configuration),
                 node.observe(configuration),
                 configuration.groups().stream()
                         .map(group -> hosted(configuration, group))
@@ -103,6 +105,13 @@ final class SimulatedEpochHost implements EpochHost {
                 lasting.verifier,
                 lasting.facts);
         return withLastingTransport(world.byzantine.host(node.number, correct));
+    }
+
+    /** After a change the groups divide the cache, as on a node with little heap. So running replicas resize theirs. */
+    private Limits limits(Configuration configuration) {
+        Limits agreed = Configurations.limits(configuration, world.limits);
+        int sharing = configuration.epoch() == 0 ? 1 : configuration.groups().size();
+        return agreed.with(Map.of("entryCacheBytes", agreed.entryCacheBytes() / sharing));
     }
 
     private HostSetup withLastingTransport(HostSetup setup) {

@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.faults;
 
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.GroupEpochs;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.clients.GuestClient;
 import io.concordat.simulation.internal.clients.SimulatedAdministrator;
@@ -109,12 +110,16 @@ public final class ChangeFaults {
         }
     }
 
+    /** Few changes succeed under faults, so a seed with tenants first works towards one that spares a group. */
     private ChangeKind nextKind() {
         List<ChangeKind> ofTenants = cluster.changes.ofTenants();
-        if (!ofTenants.isEmpty() && cluster.epochs.newest().groups().size() == 1 && random.chance(0.7)) {
-            return ChangeKind.ADD_GROUP;
+        Configuration newest = cluster.epochs.newest();
+        if (!ofTenants.isEmpty() && cluster.decisions.sparingEpochs() == 0 && random.chance(0.75)) {
+            return newest.epoch() > 0 && newest.revision() < GroupEpochs.REVISION
+                    ? ChangeKind.NEW_VERSION
+                    : ChangeKind.ADD_GROUP;
         }
-        List<ChangeKind> kinds = !ofTenants.isEmpty() && random.chance(0.4) ? ofTenants : cluster.changes.kinds();
+        List<ChangeKind> kinds = !ofTenants.isEmpty() && random.chance(0.3) ? ofTenants : cluster.changes.kinds();
         return kinds.get(random.below(kinds.size()));
     }
 

@@ -212,7 +212,7 @@ public final class Healing {
 
     /** Those of the newest epoch, if {@code node} runs the protocol in it. */
     private Optional<ReplicationInvariants> replication(SimulatedNode node) {
-        return node.monitor(group).replicationOf(epoch());
+        return node.monitor(group).replicationOf(cluster.epochs.newest().epochOf(group));
     }
 
     /** Without requests the nodes hold nothing for clients, and their states are equal. */

@@ -9,6 +9,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Change;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.change.internal.Proposal;
@@ -70,6 +71,7 @@ public final class InvalidChanges {
             cluster.time.after(random.between(100, 600) * MILLI, null, Activity.WORKLOAD, () -> {
                 if (!stopped) {
                     sendAny();
+                    sendToSparedGroup();
                     begin();
                 }
             });
@@ -84,6 +86,19 @@ public final class InvalidChanges {
     private void disconnect() {
         process.end();
         cluster.network.clientGone(process);
+    }
+
+    /** The certificate is real, but the change is none of that group's. */
+    private void sendToSparedGroup() {
+        EpochHistory history = cluster.epochs.history();
+        Configuration newest = cluster.decisions.configuration(history.epoch());
+        newest.groups().stream()
+                .filter(group -> newest.epochOf(group.id()) < newest.epoch() && random.chance(0.3))
+                .findFirst()
+                .ifPresent(group -> send(
+                        group.id(),
+                        new Change.Adoption(history.into(history.epoch()), newest).encode(),
+                        history.into(history.epoch()).handover().ready().keySet()));
     }
 
     private void sendAny() {

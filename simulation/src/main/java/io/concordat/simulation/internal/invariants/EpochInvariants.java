@@ -99,7 +99,8 @@ public final class EpochInvariants {
 
     /** The entry before the first one of {@code epoch}. */
     public LogTail boundary(int group, long epoch) {
-        End before = end(group, epoch - 1);
+        Long previous = group(group).ends.lowerKey(epoch);
+        End before = previous == null ? null : end(group, previous);
         return before == null ? group(group).beginning : before.boundary;
     }
 
@@ -115,6 +116,13 @@ public final class EpochInvariants {
                 .flatMap(group -> group.ends.values().stream())
                 .mapToLong(end -> end.lastVoid - end.boundary.index())
                 .sum();
+    }
+
+    /** How many changes have left a group in its epoch. */
+    public long sparingEpochs() {
+        return decided.stream()
+                .filter(each -> each.groups().stream().anyMatch(group -> each.epochOf(group.id()) < each.epoch()))
+                .count();
     }
 
     /** In any epoch. */
@@ -162,7 +170,7 @@ public final class EpochInvariants {
             Configuration next = bundle.isChange() ? successor(id, configuration(epoch), bundle) : null;
             if (next != null) {
                 group.ends.put(epoch, new End(entry, group.clusterNanos));
-                group.epoch = epoch + 1;
+                group.epoch = next.epoch();
                 follows(id, next);
                 return true;
             }
@@ -180,14 +188,23 @@ public final class EpochInvariants {
         }
         boolean meant = bundle.cluster().equals(cluster)
                 && bundle.group() == group
-                && change.next().epoch() == present.epoch() + 1;
+                && change.next().epoch() == dueAfter(group, present.epoch());
         return meant && isProved(group, present, change) ? change.next() : null;
+    }
+
+    /** The first epoch after {@code epoch} that is not known to spare {@code group}. */
+    private long dueAfter(int group, long epoch) {
+        long next = epoch + 1;
+        while (exists(next) && configuration(next).epochOf(group) < next) {
+            next++;
+        }
+        return next;
     }
 
     private boolean isProved(int group, Configuration present, Change change) {
         Roster roster = present.roster();
         if (change instanceof Change.Adoption adoption) {
-            GroupContext deciding = new GroupContext(cluster, 0, present.epoch());
+            GroupContext deciding = new GroupContext(cluster, 0, change.next().epoch() - 1);
             return group != 0
                     && adoption.next().group(group).isPresent()
                     && adoption.certificate().violation(deciding, roster, verifier) == null
@@ -215,17 +232,20 @@ public final class EpochInvariants {
             return;
         }
         Configuration present = newest();
+        // Any edit drops the list of epochs, which the administrator has not asked for.
+        Configuration content = next.withRevision(next.revision());
         checks.require(
-                requests.stream().anyMatch(request -> request.test(present, next)),
+                requests.stream().anyMatch(request -> request.test(present, content)),
                 "change-was-asked-for",
                 () -> "no administrator has asked for " + next);
         present.groups().stream()
                 .filter(other -> !next.hasRemoved(other.id()))
                 .forEach(other -> checks.require(
-                        group(other.id()).epoch >= present.epoch(),
+                        group(other.id()).epoch >= present.epochOf(other.id()),
                         "groups-stay-together",
                         () -> "group 0 decides " + next + " while group " + other.id() + " is in epoch "
                                 + group(other.id()).epoch));
+        new CharterInvariants(checks, present, next).check(content.equals(present.next()));
         decided.add(next);
         next.clients().forEach(client -> laterClients.add(client.key()));
         next.groups().stream().filter(added -> added.since() == next.epoch()).forEach(added -> begins(added, next));

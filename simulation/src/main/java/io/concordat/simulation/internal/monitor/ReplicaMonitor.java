@@ -185,7 +185,7 @@ public final class ReplicaMonitor implements DiskImage.Listener {
     /** Whether the replica runs in the newest epoch, has all its promises, and has had them for a while. */
     public boolean intact() {
         return protocol != null
-                && epoch == world.decisions.newest().epoch()
+                && epoch == world.decisions.newest().epochOf(group)
                 && !undetectedRollback
                 && !recovering
                 && tracer.now() - recoveredAt > SETTLING_NANOS;
