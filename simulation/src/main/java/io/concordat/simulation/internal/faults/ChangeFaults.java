@@ -22,6 +22,7 @@ public final class ChangeFaults {
     private static final long MILLI = FaultContext.MILLI;
     private static final long[] PACES = {200, 700, 2_000};
     private static final double[] CRASH_CHANCES = {0, 0.3, 0.8};
+    private static final int SETTLING_STEPS = 20;
     private static final Duration LAST_TIMEOUT = Duration.ofSeconds(10);
 
     private final FaultContext context;
@@ -60,6 +61,22 @@ public final class ChangeFaults {
     /** Whether no change is under way. */
     boolean idle() {
         return administrators.stream().allMatch(SimulatedAdministrator::idle);
+    }
+
+    /** In some seeds, lets time pass until a change has spared a group. So faults meet groups in different epochs. */
+    void settleTenants() {
+        if (!cluster.plan.varied
+                || cluster.changes.ofTenants().isEmpty()
+                || cluster.nodes.stream().anyMatch(SimulatedNode::missedEdit)
+                || schedule.chance(0.35)) {
+            return;
+        }
+        // Every step takes its number, so that later faults keep theirs when a seed is shrunk.
+        for (int step = 0; step < SETTLING_STEPS; step++) {
+            boolean needed = cluster.decisions.sparingEpochs() == 0;
+            cluster.time.runUntil(cluster.time.now() + (needed ? 300 * MILLI : 0));
+            context.next(schedule.split(), needed ? this::askAny : () -> {});
+        }
     }
 
     void begin() {

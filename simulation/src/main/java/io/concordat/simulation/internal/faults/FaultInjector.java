@@ -84,11 +84,12 @@ public final class FaultInjector {
         return context.list();
     }
 
-    /** Lets time pass during a {@link GreyEpisode}, if this seed has one. Call it before {@link #begin}. */
+    /** Lets time pass during a {@link GreyEpisode} and the first changes, if any. Call it before {@link #begin}. */
     public void runEpisode() {
         if (grey != null) {
             grey.runEpisode(clients);
         }
+        changes().ifPresent(ChangeFaults::settleTenants);
     }
 
     public void begin() {
