@@ -37,6 +37,9 @@ public final class ChangeFaults {
     private final double crashChance;
     private boolean begun;
 
+    /** Limited, because a Byzantine voter can block new groups for ever. */
+    private int attemptsToSpare = 5;
+
     ChangeFaults(FaultContext context) {
         this.context = context;
         this.cluster = context.cluster;
@@ -131,10 +134,15 @@ public final class ChangeFaults {
     private ChangeKind nextKind() {
         List<ChangeKind> ofTenants = cluster.changes.ofTenants();
         Configuration newest = cluster.epochs.newest();
-        if (!ofTenants.isEmpty() && cluster.decisions.sparingEpochs() == 0 && random.chance(0.75)) {
-            return newest.epoch() > 0 && newest.revision() < GroupEpochs.REVISION
-                    ? ChangeKind.NEW_VERSION
-                    : ChangeKind.ADD_GROUP;
+        if (!ofTenants.isEmpty()
+                && cluster.decisions.sparingEpochs() == 0
+                && attemptsToSpare > 0
+                && random.chance(0.75)) {
+            attemptsToSpare--;
+            if (newest.epoch() > 0 && newest.revision() < GroupEpochs.REVISION) {
+                return ChangeKind.NEW_VERSION;
+            }
+            return newest.groups().size() == 1 ? ChangeKind.ADD_GROUP : ofTenants.get(random.below(ofTenants.size()));
         }
         List<ChangeKind> kinds = !ofTenants.isEmpty() && random.chance(0.3) ? ofTenants : cluster.changes.kinds();
         return kinds.get(random.below(kinds.size()));

@@ -36,9 +36,11 @@ public record SeededChanges(
         List<ChangeKind> kinds =
                 allowed.stream().filter(kind -> random.chance(share)).toList();
         kinds = kinds.isEmpty() ? allowed : kinds;
+        // A Byzantine voter may prevent that any is added.
+        double withSecondGroup = plan.varied && plan.byzantineNodes > 0 ? 0.8 : 0.4;
         return new SeededChanges(
                 kinds,
-                plan.oneElectionTurn ? GROUPS_WITH_ONE_TURN : random.chance(0.4) ? 2 : 1,
+                plan.oneElectionTurn ? GROUPS_WITH_ONE_TURN : random.chance(withSecondGroup) ? 2 : 1,
                 random.chance(0.4),
                 kinds.contains(ChangeKind.NEW_VERSION) && random.chance(0.5)
                         ? Revisions.OLDEST + random.below(Revisions.NEWEST - Revisions.OLDEST)
