@@ -7,6 +7,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.ChangeRules;
+import io.concordat.change.internal.Charters;
 import io.concordat.change.internal.GroupEpochs;
 import io.concordat.change.internal.GroupLimits;
 import java.util.List;
@@ -157,11 +158,11 @@ class CharterTest {
     @Test
     void onlyALaterChangeOfItsCharterEndsTheEpochOfAGroup() throws Exception {
         change(next -> next.withType("bank", "2"));
-        assertThat(GroupEpochs.ends(present, 1, 1)).isFalse();
+        assertThat(Charters.ends(present, 1, 1)).isFalse();
 
         change(next -> next.withType("shop", "2"));
-        assertThat(GroupEpochs.ends(present, 1, 1)).isTrue();
-        assertThat(GroupEpochs.ends(present, 1, 4)).isFalse();
-        assertThat(GroupEpochs.ends(present, 0, 1)).isFalse();
+        assertThat(Charters.ends(present, 1, 1)).isTrue();
+        assertThat(Charters.ends(present, 1, 4)).isFalse();
+        assertThat(Charters.ends(present, 0, 1)).isFalse();
     }
 }

@@ -62,7 +62,7 @@ public final class ChangeRules {
 
     /** It is always safe to let every group hand over. */
     private static @Nullable String ofEpochs(Configuration present, Configuration next) {
-        boolean concernsAll = next.groups().stream().allMatch(group -> GroupEpochs.concerns(next, group.id()));
+        boolean concernsAll = next.groups().stream().allMatch(group -> Charters.concerns(next, group.id()));
         return concernsAll || next.equals(next.after(present))
                 ? null
                 : "the change lists other epochs for the groups than their charters require";

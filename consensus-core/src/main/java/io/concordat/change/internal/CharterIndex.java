@@ -1,7 +1,6 @@
 package io.concordat.change.internal;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.internal.RightsTable.Grant;
 import io.concordat.config.Settings;
@@ -39,16 +38,8 @@ public final class CharterIndex {
     }
 
     /** If not, a group serves keys that it does not know, so its charter must name those that it has to refuse. */
-    private static boolean provesKeys(Settings agreed) {
+    static boolean provesKeys(Settings agreed) {
         return agreed.flag("tls", true) || agreed.flag("signatures", true);
-    }
-
-    /** See {@link EpochStart#onlyKeys}. Only a charter lacks group 0, and it always has an administrator's key. */
-    static List<Bytes> onlyKeysOf(Configuration configuration) {
-        boolean charter = configuration.epoch() > 0 && configuration.group(0).isEmpty();
-        return charter && provesKeys(configuration.settings())
-                ? configuration.membership().clientKeys()
-                : List.of();
     }
 
     /** The keys that are not restricted, and those with a right in {@code group}. */

@@ -74,7 +74,7 @@ public record EpochStart(
                 ClientRights.table(configuration),
                 LeaderPriorities.of(configuration.settings(), configuration.roster()),
                 StateOwners.of(configuration),
-                CharterIndex.onlyKeysOf(configuration));
+                Charters.onlyKeysOf(configuration));
     }
 
     public EpochStart withRevision(int other) {

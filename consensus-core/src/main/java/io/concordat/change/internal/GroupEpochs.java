@@ -1,6 +1,5 @@
 package io.concordat.change.internal;
 
-import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import java.util.Collections;
 import java.util.List;
@@ -8,7 +7,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A configuration's list of the epochs in which its groups run. Most groups need no entry: they have last handed over
@@ -42,28 +40,6 @@ public record GroupEpochs(long writtenFor, long oldest, SortedMap<Integer, Long>
     public long epochOf(GroupDefinition group, long epoch) {
         boolean current = epoch > 0 && writtenFor == epoch;
         return current && group.id() != 0 ? entries.getOrDefault(group.id(), Math.max(oldest, group.since())) : epoch;
-    }
-
-    /** Whether {@code group} must hand over to {@code next}, or begins with it. */
-    public static boolean concerns(Configuration next, int group) {
-        return next.epochOf(group) == next.epoch();
-    }
-
-    /**
-     * Whether {@code next} can end the {@code epoch} of {@code group}. It cannot overtake an earlier change of that
-     * group: a quorum has signed READY for {@code next} only after the group had followed all earlier ones.
-     */
-    public static boolean ends(Configuration next, int group, long epoch) {
-        boolean maySkip = group != 0 && epoch > 0 && next.revision() >= REVISION;
-        return maySkip ? next.epoch() > epoch && concerns(next, group) : next.epoch() == epoch + 1;
-    }
-
-    /**
-     * The epoch to name to a client, for something of the epoch {@code own} of {@code group}. Clients before release
-     * 0.6 accept only the newest epoch, which is as good if the group has skipped all up to it.
-     */
-    public static long named(@Nullable Configuration newest, int group, long own) {
-        return newest != null && newest.epochOf(group) == own ? newest.epoch() : own;
     }
 
     /** Text for {@link ConfigurationEntries}, such as {@code 17,3,5=9,8=17}. */

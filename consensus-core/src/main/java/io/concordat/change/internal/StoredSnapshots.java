@@ -18,7 +18,7 @@ public record StoredSnapshots(long sessionIndex, List<Stored> snapshots) {
     public static final int MAX_SNAPSHOTS = 8;
     public static final int MANIFEST = -1;
 
-    /** {@code epoch}: that of the last entry in the snapshot, as {@link GroupEpochs#named} names it. */
+    /** {@code epoch}: that of the last entry in the snapshot, as {@link Charters#named} names it. */
     public record Stored(SnapshotId id, long epoch) {}
 
     public StoredSnapshots {

@@ -8,7 +8,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.GroupEpochs;
+import io.concordat.change.internal.Charters;
 import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.engine.internal.execution.Sessions.SessionEvents;
 import io.concordat.error.ErrorCode;
@@ -49,7 +49,7 @@ public final class ClientFrames {
     }
 
     private long named(long own) {
-        return GroupEpochs.named(newest.get(), group, own);
+        return Charters.named(newest.get(), group, own);
     }
 
     /** Refusals name the epoch in which to try again. Results still name the one that has executed them. */

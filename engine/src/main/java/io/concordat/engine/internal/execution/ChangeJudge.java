@@ -8,8 +8,8 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Change;
 import io.concordat.change.internal.ChangeRules;
+import io.concordat.change.internal.Charters;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.GroupEpochs;
 import io.concordat.change.internal.Ready;
 import io.concordat.crypto.Verifier;
 import io.concordat.error.ErrorCode;
@@ -45,7 +45,7 @@ public record ChangeJudge(EpochHistory history, Verifier verifier) {
         if (inForce || (ended != null && next.equals(ended.next()))) {
             return new Verdict(done, null);
         }
-        if (ended != null || !GroupEpochs.ends(next, history.group(), history.epoch())) {
+        if (ended != null || !Charters.ends(next, history.group(), history.epoch())) {
             long epoch = history.epoch() + (ended == null ? 0 : 1);
             return refused(
                     bundle,

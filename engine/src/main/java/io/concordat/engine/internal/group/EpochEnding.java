@@ -5,8 +5,8 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Change;
+import io.concordat.change.internal.Charters;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.GroupEpochs;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.crypto.Signer;
@@ -54,7 +54,7 @@ final class EpochEnding {
     private boolean adopts(EpochHistory decided) {
         Configuration newest = decided.configuration();
         int group = replica.context.groupId();
-        return group != 0 && newest != null && GroupEpochs.ends(newest, group, epoch());
+        return group != 0 && newest != null && Charters.ends(newest, group, epoch());
     }
 
     /** Whether this replica has yet to submit what group 0 has decided. */

@@ -4,7 +4,7 @@ import io.concordat.api.Condition;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.change.internal.GroupEpochs;
+import io.concordat.change.internal.Charters;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.StoredSnapshots;
 import io.concordat.engine.internal.group.GroupHost;
@@ -48,7 +48,7 @@ record BackupService(HostedGroups groups) {
                 .limit(StoredSnapshots.MAX_SNAPSHOTS)
                 .map(each -> new StoredSnapshots.Stored(
                         each.id(),
-                        GroupEpochs.named(
+                        Charters.named(
                                 groups.history().configuration(),
                                 number,
                                 each.membership().epoch())))

@@ -4,9 +4,9 @@ import io.concordat.api.Condition;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.ChangeRules;
+import io.concordat.change.internal.Charters;
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.FrameLimits;
-import io.concordat.change.internal.GroupEpochs;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.GroupRules;
 import io.concordat.change.internal.NodeReport;
@@ -53,7 +53,7 @@ final class ChangeReadiness {
                     replica == null
                             ? new NodeReport.Progress(-1, false, 0, waiting)
                             : new NodeReport.Progress(
-                                    GroupEpochs.named(
+                                    Charters.named(
                                             present,
                                             group.parts.id,
                                             replica.context.history().epoch()),
@@ -118,14 +118,14 @@ final class ChangeReadiness {
         requireStatesFit(
                 present,
                 staying(next).stream()
-                        .filter(group -> GroupEpochs.concerns(next, group.parts.id))
+                        .filter(group -> Charters.concerns(next, group.parts.id))
                         .toList(),
                 setup);
         boolean othersContinue = GroupRules.leavesOthersAlone(present, next);
 
         Signer signer = Objects.requireNonNull(node.signer(groups.history(), present.epoch()), "its key is missing");
         return CompletableFuture.allOf(next.groups().stream()
-                        .filter(group -> GroupEpochs.concerns(next, group.id()))
+                        .filter(group -> Charters.concerns(next, group.id()))
                         .filter(group ->
                                 !othersContinue || !present.group(group.id()).equals(Optional.of(group)))
                         .map(new MachineTrial(groups, present, next, setup)::run)
