@@ -159,6 +159,18 @@ tests:
         exp_alerts:
           - exp_labels: {job: concordat, group: ledger, severity: warning}
             exp_annotations: {summary: "Group ledger is near a limit of its state. Run concordat status, which names the limit."}
+  # The etcd store does the same.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_machine{job="concordat",node="1",group="main",figure="etcd.bytes"}', values: 70+1x20}
+      - {series: 'concordat_machine{job="concordat",node="1",group="main",figure="etcd.quota-bytes"}', values: 100+0x20}
+    alert_rule_test:
+      - {alertname: ConcordatEtcdNearlyFull, eval_time: 9m}
+      - alertname: ConcordatEtcdNearlyFull
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {job: concordat, severity: warning}
+            exp_annotations: {summary: "The etcd store is near its quota. Delete keys, compact the history, or raise etcd.quota."}
   # One write is slow, and a later one hangs.
   - interval: 1m
     input_series:

@@ -121,6 +121,14 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} is near a limit of its state. Run concordat status, which names the limit."
 
+      # The quota is below the limits of the state, so the store is full before they are near.
+      - alert: ConcordatEtcdNearlyFull
+        expr: max by (job) (concordat_machine{figure="etcd.bytes"} / ignoring (figure) (concordat_machine{figure="etcd.quota-bytes"} > 0)) >= 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The etcd store is near its quota. Delete keys, compact the history, or raise etcd.quota."
+
       - alert: ConcordatSlowDisk
         expr: histogram_quantile(0.99, rate(concordat_sync_duration_seconds_bucket[5m])) > 0.25
         for: 10m

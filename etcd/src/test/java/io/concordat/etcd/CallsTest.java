@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.concordat.api.Group;
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
 import io.concordat.error.StartRefused;
 import io.concordat.etcd.RawClient.Exchange;
 import io.concordat.etcd.internal.wire.Concurrency.CampaignRequest;
@@ -25,19 +28,23 @@ import io.concordat.etcd.internal.wire.Maintenance.AlarmRequest;
 import io.concordat.etcd.internal.wire.Maintenance.AlarmResponse;
 import io.concordat.etcd.internal.wire.Maintenance.MoveLeaderRequest;
 import io.concordat.etcd.internal.wire.Maintenance.SnapshotResponse;
+import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import io.concordat.etcd.internal.wire.Watch.WatchRequest;
 import io.concordat.etcd.internal.wire.Watch.WatchResponse;
 import io.grpc.netty.NettyChannelBuilder;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +80,33 @@ class CallsTest {
                 .results()
                 .map(found -> found.group(1))
                 .toList();
+    }
+
+    @Test
+    void aKeepAliveOvertakesABacklogOfWrites() {
+        client.grant(7, 1_000);
+        for (int first = 0; first < 2_000; first += 100) {
+            client.txn(IntStream.range(first, first + 100)
+                    .mapToObj(key -> "success { request_put { key: 'k" + key + "' } }")
+                    .collect(Collectors.joining()));
+        }
+        String scans = "compare { key: 'k' range_end: 'l' version: 1 }".repeat(5);
+        Bytes slow = Bytes.wrap(Texts.parse(StoreCommand.getDefaultInstance(), "txn { " + scans + " }")
+                .toByteArray());
+        Group writes = server.node().group("etcd").within(Duration.ofHours(1));
+        // The member first learns how long these take.
+        for (int i = 0; i < 20; i++) {
+            assertThat(writes.submit(slow).join()).isInstanceOf(Outcome.Reply.class);
+        }
+        List<CompletableFuture<Outcome>> backlog =
+                Stream.generate(() -> writes.submit(slow)).limit(10_000).toList();
+
+        String renewed = client.ask(
+                "Lease/LeaseKeepAlive", LeaseId.getDefaultInstance(), "ID: 7", LeaseGranted.getDefaultInstance());
+
+        assertThat(renewed).endsWith("TTL: 1000");
+        assertThat(backlog.get(backlog.size() - 1)).isNotDone();
+        backlog.forEach(write -> write.cancel(false));
     }
 
     @Test

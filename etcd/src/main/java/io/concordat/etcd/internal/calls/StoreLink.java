@@ -9,6 +9,7 @@ import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
+import io.concordat.client.ClientGroup;
 import io.concordat.etcd.internal.exchange.RefusalLog;
 import io.concordat.etcd.internal.state.Accounts;
 import io.concordat.etcd.internal.state.EtcdError;
@@ -48,6 +49,7 @@ public final class StoreLink {
     private static final Logger LOG = LoggerFactory.getLogger(StoreLink.class);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(7);
+    private static final Duration SESSION_LIFE = Duration.ofSeconds(60);
     private static final long TICK_MILLIS = 50;
     private static final long SPREAD_MILLIS = 2;
     /** In a series of writes the next one spreads the commit, unless it takes longer than this. */
@@ -64,6 +66,7 @@ public final class StoreLink {
     private final AppliedViews views;
     private final ServiceLink reads;
     private final ServiceLink writes;
+    private final ServiceLink renewals;
     private final ReadRounds rounds = new ReadRounds(this::query);
     private final RefusalLog log = new RefusalLog(EtcdStore.NAME, "Such calls of etcd's clients fail at this node.");
     private final long cluster;
@@ -89,6 +92,10 @@ public final class StoreLink {
         Group group = context.node().group(context.group());
         this.reads = backend.link().apply(group.within(READ_TIMEOUT));
         this.writes = backend.link().apply(group.within(WRITE_TIMEOUT));
+        // Sessions take turns, so in one of their own, renewals are neither delayed nor refused by a backlog of writes.
+        this.renewals = group instanceof ClientGroup shared
+                ? backend.link().apply(new ClientGroup(shared.name(), shared.client(), SESSION_LIFE, WRITE_TIMEOUT))
+                : writes;
         long id = context.cluster().u64(0);
         this.cluster = id == 0 ? 1 : id;
         this.node = context.node().id();
@@ -262,8 +269,9 @@ public final class StoreLink {
         int most = encoded.length() <= ALWAYS_FITS
                 ? ALWAYS_FITS
                 : backend.context().limits().bundleBytes() - PART_OVERHEAD;
+        ServiceLink link = command.hasRenew() ? renewals : writes;
         CompletableFuture<Outcome> sent =
-                encoded.length() <= most ? writes.submit(encoded) : upload(encoded, most, command.getSender());
+                encoded.length() <= most ? link.submit(encoded) : upload(encoded, most, command.getSender());
         writing.incrementAndGet();
         return sent.thenApply(this::reply).whenComplete((reply, thrown) -> {
             if (thrown != null && Stages.errorOf(thrown).code() == EtcdError.NO_SPACE.code()) {
