@@ -369,6 +369,8 @@
           <configuration>
             <!-- Broken links and HTML fail the build. A comment is written where it says something. -->
             <doclint>all,-missing</doclint>
+            <!-- A leading * matches any number of levels, and any other * matches one. Javadoc 17 crashes without io.concordat.files. -->
+            <excludePackageNames>*.internal:*.internal.*:*.internal.*.*:*.wire:io.concordat.services.*.state</excludePackageNames>
             <detectOfflineLinks>false</detectOfflineLinks>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
