@@ -149,6 +149,21 @@ class DocumentationTest {
     @ParameterizedTest
     @ValueSource(strings = {"examples/ledger", "examples/tenants"})
     void aProjectToCopyCompiles(String project) throws IOException {
+        compileProject(project);
+    }
+
+    @Test
+    void aProtocolOfOnesOwnPassesItsTestsAndRunsInRealNodes() throws Exception {
+        compileProject("examples/fixed-leader");
+        String resources =
+                ROOT.resolve("examples/fixed-leader/src/main/resources").toString();
+        String classPath = String.join(File.pathSeparator, "project-classes", resources, CLASS_PATH);
+
+        assertThat(output(List.of("-cp", classPath, OwnProtocol.class.getName())))
+                .contains("the count is 1", "the count is 2");
+    }
+
+    private void compileProject(String project) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.walk(ROOT.resolve(project).resolve("src"))) {
             files = all.filter(f -> f.toString().endsWith(".java")).toList();
@@ -214,6 +229,20 @@ class DocumentationTest {
         String said = Files.readString(output);
         assertThat(ended && process.exitValue() == 0).as(said).isTrue();
         return said;
+    }
+
+    /** Runs the tests of {@code examples/fixed-leader}, and its program twice. */
+    static final class OwnProtocol {
+        private OwnProtocol() {}
+
+        public static void main(String[] args) throws Exception {
+            Programs.run(Class.forName("fixedleader.FixedLeaderTest"));
+            Method program = Class.forName("fixedleader.ThreeNodes").getMethod("main", String[].class);
+            String[] arguments = {"c", Integer.toString(PortAllocator.freeRun(30))};
+            program.invoke(null, (Object) arguments);
+            program.invoke(null, (Object) arguments);
+            System.exit(0);
+        }
     }
 
     /** Runs the classes of each page, while the cluster {@code c} serves. */
