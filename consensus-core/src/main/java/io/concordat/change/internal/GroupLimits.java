@@ -148,7 +148,7 @@ public record GroupLimits(long state, long perClient) {
         return Math.max(1, room / Math.max(1, next.groups().size() - own) / LEAST);
     }
 
-    /** {@code next} with a usual bound of at most so many MiB. One client key keeps its part of the state. */
+    /** {@code next} with a usual bound of at most so many MiB. A client key keeps at least its part. */
     public static Configuration loweredTo(Configuration next, long mebibytes) {
         GroupLimits before = usual(next.settings());
         long state = Math.min(before.state, mebibytes * LEAST);
@@ -157,7 +157,9 @@ public record GroupLimits(long state, long perClient) {
         TreeMap<String, String> values = new TreeMap<>(next.settings().values());
         values.put(STATE, ByteSizes.exact(state));
         // A share above the whole state still means all of it, and a default that stays can follow the state later.
-        if (before.perClient <= before.state) {
+        // A scaled default would count as chosen, and suddenly bind the programs that own their groups.
+        if (before.perClient <= before.state
+                && (before.isHalved() || !StateOwners.of(next).exist())) {
             values.put(PER_CLIENT, ByteSizes.exact(share));
         }
         return next.withSettings(Settings.of(values));

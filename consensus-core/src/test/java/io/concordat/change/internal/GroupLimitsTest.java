@@ -69,6 +69,16 @@ class GroupLimitsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"64MiB", "128MiB", "200MiB", "256MiB"})
+    void programsMayStillFillTheirGroupsAfterTheRoomWasDivided(String state) {
+        cluster = cluster.withSetting(GroupLimits.STATE, state);
+
+        assertThat(growTo(5, 0)).isNotEmpty();
+
+        assertThat(StateOwners.of(cluster).exist()).isTrue();
+    }
+
+    @ParameterizedTest
     @CsvSource({"3, 81", "9, 28", "20, 12", "63, 4"})
     void aCreationSucceedsWheneverSomeLimitFitsTheHeapAndTheFullestGroup(long fullest, int mostGroups) {
         growTo(mostGroups, fullest);
