@@ -11,6 +11,7 @@ import io.concordat.api.StateMap;
 import io.concordat.api.TypedGroup;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.bytes.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -98,6 +99,21 @@ class FaultyCodecTest {
                                 () -> group.submit(command).join())
                         .hasMessageContaining("$Faulty")
                         .hasMessageContainingAll(words.toArray(String[]::new))));
+    }
+
+    @Test
+    void aSequenceReportsAllRepliesBeforeACommandThatCannotBeEncoded() {
+        withGroup(new Faulty(), group -> {
+            List<String> replies = new ArrayList<>();
+            assertThatThrownBy(() -> group.submitAll(
+                            List.of("store a", "store b", "encodes-null", "store c"),
+                            (command, reply) -> replies.add(command + ": " + reply)))
+                    .hasMessageContaining("null from encode");
+
+            assertThat(replies).containsExactly("store a: a", "store b: b");
+            assertThat(group.query("k").join()).isEqualTo("b");
+            assertThat(group.submitAll(List.of("store c", "store d"))).isEqualTo(2);
+        });
     }
 
     @Test
