@@ -94,6 +94,14 @@ class LockClientTest {
         assertThatThrownBy(() -> locks.semaphore("s", 0)).hasMessageContaining("at least 1 permit");
     }
 
+    @Test
+    void aCallDoesNotShareThePermitOfAnOwnerThatTheProgramHasNumbered() {
+        try (HeldLock held = locks.acquire(LockRequest.permits("one", 1, 1).as("task-1"))) {
+            assertThat(locks.semaphore("one", 1).tryAcquire()).isEmpty();
+            assertThat(held.isHeld()).isTrue();
+        }
+    }
+
     /** The group would end the session, and with it the lock, while this client still counts on it. */
     @Test
     void holdsLongerThanASessionCanLastAreRefused() throws Exception {

@@ -88,9 +88,9 @@ public final class LockClient implements AutoCloseable {
         return context;
     }
 
-    /** The name of an owner that no other acquisition has. */
+    /** The name of an owner that no other acquisition has. A program may well call its own owners "task-1". */
     String newOwner() {
-        return "task-" + owners.incrementAndGet();
+        return "task~" + owners.incrementAndGet();
     }
 
     /**

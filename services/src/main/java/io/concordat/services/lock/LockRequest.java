@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout how long to wait for the cluster and in the queue; zero: not in the queue; null: in the queue without
  *     a limit
  * @param owner a part of the session. It may take its locks again, and deadlocks are between owners. Null: the
- *     calling thread in blocking calls, a new owner in the others
+ *     calling thread ({@code thread-ID}) in blocking calls, a new owner ({@code task~N}) in the others
  */
 public record LockRequest(String name, LockNeed need, @Nullable Duration timeout, @Nullable String owner) {
     public static LockRequest exclusive(String name) {
