@@ -99,8 +99,16 @@ public final class NativeProvider {
 
     private static boolean wanted() {
         String chosen = System.getProperty(PROPERTY);
-        return (chosen == null ? staysLoaded(NativeProvider.class.getClassLoader()) : !chosen.equals("false"))
+        return (chosen == null ? staysLoaded(NativeProvider.class.getClassLoader()) : turnsOn(chosen))
                 && (BundledCorretto.forThisPlatform() != null || isPresent());
+    }
+
+    static boolean turnsOn(String value) {
+        boolean on = value.isEmpty() || value.equalsIgnoreCase("true");
+        if (!on && !value.equalsIgnoreCase("false")) {
+            LOG.warn("{} is '{}', which counts as false. Set it to true or false.", PROPERTY, value);
+        }
+        return on;
     }
 
     /** Asks the loader, because a class in a named module finds only the resources of that module. */

@@ -18,6 +18,12 @@ class NativeProviderTest {
     }
 
     @Test
+    void noSpellingOfOffTurnsNativeCodeOn() {
+        assertThat(List.of("false", "FALSE", "off", "no", "0")).noneMatch(NativeProvider::turnsOn);
+        assertThat(List.of("true", "True", "")).allMatch(NativeProvider::turnsOn);
+    }
+
+    @Test
     void anApplicationInAContainerLoadsNoNativeCode() throws Exception {
         List<URL> urls = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
