@@ -11,6 +11,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.MemberAddress;
 import io.concordat.error.StartRefused;
 import io.concordat.net.SecretFile;
+import io.concordat.node.internal.forming.FormingNode;
 import io.concordat.remote.ClientBuilder;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
@@ -130,6 +131,10 @@ class CertifiedMembersTest {
                 .isOne();
         assertThat(registry.get("concordat.certificate.expired").gauge().value())
                 .isZero();
+        assertThat(((FormingNode) first).running().join().metrics().values())
+                .as("what the status page shows of its own member")
+                .isNotEmpty()
+                .allMatch(own -> own.getCertificates().getWarning().contains("expires at"));
         eventually("an overdue renewal leaves the member ready", first::ready);
         assertThat(registry.get("concordat.connections.without.certificate")
                         .gauge()

@@ -55,6 +55,10 @@ public final class StatusCommand extends ClientCommand {
         while (true) {
             Map<String, Report> groups = EachGroup.run(target, StatusCommand::ask);
             output.named(rows(groups, versions(groups)));
+            groups.values().stream()
+                    .flatMap(Report::warningsOfCertificates)
+                    .distinct()
+                    .forEach(Output::say);
             List<String> differing = new ArrayList<>();
             groups.forEach((group, report) -> {
                 report.redundancy().warning(group).ifPresent(Output::say);
@@ -91,6 +95,11 @@ public final class StatusCommand extends ClientCommand {
 
         Redundancy redundancy() {
             return new Redundancy(history.roster(), status.conditions());
+        }
+
+        Stream<String> warningsOfCertificates() {
+            return status.answers().keySet().stream().flatMap(node -> certificateWarnings(node).stream()
+                    .map(text -> "Node " + MemberNames.shown(history, node) + ": " + text));
         }
 
         List<String> certificateWarnings(int node) {

@@ -41,9 +41,9 @@ public final class CertificateWatch {
         fronts.forEach(RenewedFiles::refresh);
     }
 
-    /** Names a certificate whose renewal is overdue. */
+    /** Of the certificates whose renewal is overdue, names the one that expires first. */
     public Optional<String> warning() {
-        return paths().flatMap(path -> path.warning(Instant.now()).stream()).findFirst();
+        return Expiry.mostUrgent(paths().flatMap(TrustPath::expiries), Instant.now());
     }
 
     /** When the first certificate expires. */

@@ -3,6 +3,9 @@ package io.concordat.net.internal.certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** When a certificate ends, and from when its renewal is overdue. */
@@ -11,6 +14,13 @@ record Expiry(X509Certificate certificate) {
 
     /** Tools renew with a tenth of the life left at the latest, so a later warning means that they have failed. */
     private static final int NOTICES_PER_LIFE = 12;
+
+    /** Each certificate has its own notice, so a short-lived one does not hide the end of its authority. */
+    static Optional<String> mostUrgent(Stream<Expiry> all, Instant now) {
+        return all.sorted(Comparator.comparing(Expiry::end))
+                .flatMap(expiry -> Stream.ofNullable(expiry.warning(now)))
+                .findFirst();
+    }
 
     Instant end() {
         return certificate.getNotAfter().toInstant();

@@ -50,17 +50,14 @@ record TrustPath(List<X509Certificate> certificates) {
     }
 
     Optional<Instant> end() {
-        return expiries().map(Expiry::end).findFirst();
+        return expiries().map(Expiry::end).min(Comparator.naturalOrder());
     }
 
-    /** Each certificate has its own notice, so a short-lived one does not hide the end of its authority. */
     Optional<String> warning(Instant now) {
-        return expiries()
-                .flatMap(expiry -> Stream.ofNullable(expiry.warning(now)))
-                .findFirst();
+        return Expiry.mostUrgent(expiries(), now);
     }
 
-    private Stream<Expiry> expiries() {
-        return certificates.stream().map(Expiry::new).sorted(Comparator.comparing(Expiry::end));
+    Stream<Expiry> expiries() {
+        return certificates.stream().map(Expiry::new);
     }
 }

@@ -314,6 +314,16 @@ class TlsCertificatesTest {
         assertThat(watch.status()).isEmpty();
     }
 
+    @Test
+    void anOverdueCertificateDoesNotHideAnExpiredOneOfAnotherPort() throws Exception {
+        Instant from = Instant.now().minus(DAY.multipliedBy(88));
+        Issued overdue = company.issue("member", issued.keys(), from, DAY.multipliedBy(90));
+        Issued expired = company.issue("front", issued.keys(), from, DAY);
+        CertificateWatch watch = new CertificateWatch(load(overdue.write(home, company)));
+        watch.add(new RenewedFiles<>("a front", expired.write(home, company), same -> same));
+        assertThat(watch.warning().orElseThrow()).contains("'CN=front' expired at");
+    }
+
     private static TlsCertificates load(CredentialFiles files) throws IOException {
         return new TlsCertificates(files, Required.NONE, true);
     }

@@ -24,6 +24,7 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
 import io.concordat.node.internal.directory.NodeKeys;
 import io.concordat.node.internal.meters.MeterBindings;
+import io.concordat.runtime.internal.CertificateFacts;
 import io.concordat.runtime.internal.FallbackObserver;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.UncheckedIOException;
@@ -230,6 +231,12 @@ public abstract class HostedNode implements Node, MemberIdentity {
     public final SortedMap<String, StatusReply> metrics() {
         SortedMap<String, StatusReply> metrics = new TreeMap<>();
         host.groups().forEach((number, name) -> metrics.put(name, host.metrics(number)));
+        // The host leaves them out, because every gauge of every group reads its metrics.
+        if (setup.facts() instanceof CertificateFacts facts) {
+            facts.certificates()
+                    .ifPresent(own -> metrics.replaceAll((name, status) ->
+                            status.toBuilder().setCertificates(own).build()));
+        }
         return metrics;
     }
 }
