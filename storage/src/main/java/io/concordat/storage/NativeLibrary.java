@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
@@ -18,6 +20,11 @@ public final class NativeLibrary {
     /** loadLibrary(paths) adds "jni" to a name that has it already, so the file must be called so too. */
     private static final String LOOKED_FOR = "rocksdbjni";
 
+    /** The Java classes state their version only in the name of their jar. */
+    private static final Pattern JAR = Pattern.compile("/rocksdbjni-(\\d+\\.\\d+)\\.[^/]*\\.jar");
+
+    private static boolean fromLibraryPath;
+
     private NativeLibrary() {}
 
     /**
@@ -25,11 +32,31 @@ public final class NativeLibrary {
      * The last cache is in {@code writable}, if there is one.
      */
     public static synchronized void load(@Nullable Path writable) throws StorageException {
-        if (RocksDB.rocksdbVersion() != null) {
-            return;
+        if (RocksDB.rocksdbVersion() == null) {
+            loadFirst(writable);
         }
+        if (fromLibraryPath) {
+            requireSameVersion(
+                    RocksDB.rocksdbVersion().toString(), String.valueOf(RocksDB.class.getResource("RocksDB.class")));
+        }
+    }
+
+    /** Native methods are linked by their names alone, so a library of another version crashes the JVM. */
+    static void requireSameVersion(String loaded, String placeOfClasses) throws StorageException {
+        Matcher jar = JAR.matcher(placeOfClasses);
+        if (jar.find() && !loaded.startsWith(jar.group(1) + ".")) {
+            throw new StorageException(
+                    ErrorCode.STORAGE_FAILED,
+                    "the librocksdbjni on java.library.path has version " + loaded + ", but this program needs "
+                            + jar.group(1) + ". Take it off that path, which includes LD_LIBRARY_PATH: "
+                            + System.getProperty("java.library.path"));
+        }
+    }
+
+    private static void loadFirst(@Nullable Path writable) throws StorageException {
         try {
-            if (isOnLibraryPath()) {
+            fromLibraryPath = isOnLibraryPath();
+            if (fromLibraryPath) {
                 RocksDB.loadLibrary();
             } else {
                 NativeCache.load(writable, cache -> {

@@ -1,6 +1,7 @@
 package io.concordat.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.NativeCache;
@@ -12,6 +13,15 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 
 class NativeLibraryTest {
+    @Test
+    void aLibraryOfAnotherVersionThanTheJarIsRefused() throws Exception {
+        String classes = "jar:file:/app/lib/rocksdbjni-11.1.1.jar!/org/rocksdb/RocksDB.class";
+        NativeLibrary.requireSameVersion("11.1.0", classes);
+        NativeLibrary.requireSameVersion("11.1.0", "jar:file:/app/merged.jar!/org/rocksdb/RocksDB.class");
+        assertThatThrownBy(() -> NativeLibrary.requireSameVersion("11.10.1", classes))
+                .hasMessageContaining("has version 11.10.1, but this program needs 11.1.");
+    }
+
     @Test
     void aCacheThatCannotBeTrustedGetsASiblingForThisUser(@TempDir Path volume) throws Exception {
         // Only root could create another user's directory. A link is refused by the same check.
