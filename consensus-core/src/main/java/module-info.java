@@ -76,6 +76,7 @@ module io.concordat.core {
             com.google.protobuf,
             io.concordat.simulation;
     exports io.concordat.transport.wire to
+            io.concordat.remote,
             com.google.protobuf,
             io.concordat.client,
             io.concordat.engine,

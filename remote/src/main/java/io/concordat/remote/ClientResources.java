@@ -4,9 +4,11 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
+import io.concordat.change.Roster;
 import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
+import io.concordat.client.ClientException;
 import io.concordat.client.ClientSetup;
 import io.concordat.client.ClusterChanges;
 import io.concordat.client.ClusterClient;
@@ -14,6 +16,7 @@ import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
+import io.concordat.error.ErrorCode;
 import io.concordat.files.AddressOverrides;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
@@ -35,12 +38,16 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -180,12 +187,51 @@ final class ClientResources {
         return configuration == null ? cluster : cluster.at(configuration);
     }
 
-    /** Asks the nodes before it throws {@code ConfigRefused}, because the group may have been added. */
+    /**
+     * Throws {@code ConfigRefused} only if a quorum confirms that there is no such group, because it may have been
+     * added. Without one, it throws a {@link ClientException}.
+     */
     int groupNumber(String name) {
-        if (present().groups().stream().noneMatch(group -> group.name().equals(name))) {
-            refresh();
+        if (!groupNames().contains(name)) {
+            try (ClusterClient client = newClientOfAllGroups()) {
+                refresh(client);
+                if (!groupNames().contains(name) && !isCurrent(client)) {
+                    throw new ClientException(
+                            ErrorCode.NO_QUORUM,
+                            "too few members have answered to tell whether there is a group '" + name
+                                    + "'. This client has heard only of " + groupNames()
+                                    + ". Check the name, or try again when the cluster runs");
+                }
+            }
         }
         return present().group(name).id();
+    }
+
+    private List<String> groupNames() {
+        return present().groups().stream().map(ClusterFile.GroupEntry::name).toList();
+    }
+
+    /** Whether a quorum of voters reports no later epoch than the known one. */
+    private boolean isCurrent(ClusterClient client) {
+        Roster roster = epochs.history().roster();
+        AtomicInteger missing = new AtomicInteger(roster.quorum());
+        CompletableFuture<Boolean> current = new CompletableFuture<>();
+        // This index is never reached, so the nodes do not hash their states.
+        List<CompletableFuture<Void>> asked = roster.voters().stream()
+                .map(voter -> client.status(voter.node(), Long.MAX_VALUE, Duration.ZERO, SEARCH)
+                        .thenAccept(status -> {
+                            if (status.getEpoch() <= client.epoch() && missing.decrementAndGet() == 0) {
+                                current.complete(true);
+                            }
+                        }))
+                .toList();
+        Futures.whenDone(Futures.all(asked), () -> current.complete(false));
+        return Futures.await(current, SEARCH) && current.join();
+    }
+
+    /** See the constructor of {@link NamedGroup}. */
+    NamedGroup named(String name, int number, SharedConnections connections, AtomicLong firstContact) {
+        return new NamedGroup(name, number, epochs, connections, firstContact);
     }
 
     boolean hasRemoved(int group) {
@@ -200,8 +246,12 @@ final class ClientResources {
     /** Asks the members for later epochs, and waits a few seconds at most. */
     void refresh() {
         try (ClusterClient client = newClientOfAllGroups()) {
-            Futures.await(ClusterChanges.through(client).refresh(SEARCH), SEARCH);
+            refresh(client);
         }
+    }
+
+    private static void refresh(ClusterClient client) {
+        Futures.await(ClusterChanges.through(client).refresh(SEARCH), SEARCH);
     }
 
     EpochProofs proofs() {
@@ -261,7 +311,7 @@ final class ClientResources {
         return newClient(0, own, callbacks());
     }
 
-    private ClusterClient newClient(int group, ClientDialer connections, Executor callbacks) {
+    ClusterClient newClient(int group, ClientDialer connections, Executor callbacks) {
         return new ClusterClient(
                 new ClientSetup(
                         cluster.id(),

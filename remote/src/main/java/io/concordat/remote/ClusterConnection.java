@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** A client of one group, built from {@code cluster.toml} and the identity of a client. Thread-safe. */
@@ -38,7 +39,10 @@ public final class ClusterConnection implements AutoCloseable {
         this.resources = new ClientResources(known, identity, 1);
         this.closing = () -> {};
         try {
-            this.client = resources.newClient(resources.groupNumber(group), resources.newConnections(), callbacks);
+            int number = resources.groupNumber(group);
+            NamedGroup named =
+                    resources.named(group, number, resources.newConnections(), new AtomicLong(NamedGroup.NO_CONTACT));
+            this.client = resources.newClient(number, named, callbacks);
         } catch (RuntimeException e) {
             resources.release();
             throw e;
@@ -111,13 +115,16 @@ public final class ClusterConnection implements AutoCloseable {
         private final ClientIdentity identity;
         private volatile Duration session;
         private final Duration timeout;
-        private final Map<String, ClientGroup> groups = new ConcurrentSkipListMap<>();
+        private final AtomicLong firstContact = new AtomicLong(NamedGroup.NO_CONTACT);
+        private final Map<String, Connected> groups = new ConcurrentSkipListMap<>();
         private final List<SharedConnections> connections = new ArrayList<>();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private @Nullable ClientResources resources;
         private @Nullable CallObserver observer;
         private Runnable stopFollowing = () -> {};
         private volatile boolean closed;
+
+        private record Connected(NamedGroup named, ClientGroup group) {}
 
         public Groups(ClusterFile cluster, ClientFile identity, Duration session, Duration timeout) {
             this(KnownCluster.of(cluster), ClientIdentity.of(identity), session, timeout);
@@ -137,6 +144,8 @@ public final class ClusterConnection implements AutoCloseable {
         @SuppressWarnings("exports") // for the other modules of Concordat
         public Groups(Path home, ClusterFile cluster, ClientIdentity identity, Duration session, Duration timeout) {
             this(KnownCluster.addressedBy(home, cluster, cluster.history()), identity, session, timeout);
+            // A node reads its own replica, which needs no contact. So its groups never follow their names.
+            firstContact.set(0);
         }
 
         Groups(KnownCluster cluster, ClientIdentity identity, Duration session, Duration timeout) {
@@ -170,21 +179,21 @@ public final class ClusterConnection implements AutoCloseable {
             ClientResources used;
             synchronized (this) {
                 used = resources();
-                ClientGroup known = groups.get(name);
-                if (known != null && !used.hasRemoved(known.client().group())) {
-                    return known;
+                Connected known = groups.get(name);
+                if (known != null && !known.named().isRemoved()) {
+                    return known.group();
                 }
             }
             // This may ask the nodes, so other groups must stay usable meanwhile.
             int number = used.groupNumber(name);
             synchronized (this) {
                 ClientResources open = resources();
-                ClientGroup known = groups.get(name);
-                if (known == null || known.client().group() < number) {
+                Connected known = groups.get(name);
+                if (known == null || known.named().group() < number) {
                     known = connected(open, name, number);
                     groups.put(name, known);
                 }
-                return known;
+                return known.group();
             }
         }
 
@@ -195,14 +204,14 @@ public final class ClusterConnection implements AutoCloseable {
             if (resources == null) {
                 ClientResources shared = ClientResources.shared(cluster, identity);
                 // The client of a removed group closes itself.
-                stopFollowing = shared.onEpoch(() -> groups.values()
-                        .removeIf(each -> shared.hasRemoved(each.client().group())));
+                stopFollowing = shared.onEpoch(
+                        () -> groups.values().removeIf(each -> each.named().isRemoved()));
                 resources = shared;
             }
             return resources;
         }
 
-        private ClientGroup connected(ClientResources from, String name, int number) {
+        private Connected connected(ClientResources from, String name, int number) {
             SharedConnections sockets = connections.stream()
                     .filter(SharedConnections::hasRoom)
                     .findFirst()
@@ -211,18 +220,19 @@ public final class ClusterConnection implements AutoCloseable {
                 sockets = from.newConnections();
                 connections.add(sockets);
             }
+            NamedGroup named = from.named(name, number, sockets, firstContact);
             ClientGroup group =
-                    new ClientGroup(name, from.newClient(number, sockets, from.callbacks()), () -> session, timeout);
+                    new ClientGroup(name, from.newClient(number, named, from.callbacks()), () -> session, timeout);
             if (observer != null) {
                 group.observeCalls(observer);
             }
-            return group;
+            return new Connected(named, group);
         }
 
         synchronized void observeCalls(CallObserver next) {
             CallObserver chosen = FallbackObserver.choose(observer, next);
             observer = chosen;
-            groups.values().forEach(group -> group.observeCalls(chosen));
+            groups.values().forEach(each -> each.group().observeCalls(chosen));
         }
 
         void setSessionTimeToLive(Duration timeToLive) {
@@ -243,7 +253,9 @@ public final class ClusterConnection implements AutoCloseable {
             synchronized (this) {
                 first = !closed;
                 closed = true;
-                clients = groups.values().stream().map(ClientGroup::client).toList();
+                clients = groups.values().stream()
+                        .map(each -> each.group().client())
+                        .toList();
                 used = resources;
                 stopFollowing.run();
             }

@@ -126,8 +126,11 @@ public final class ConcordatClient implements AutoCloseable {
     }
 
     /**
-     * The result stands for one group: after its removal, all calls fail, also if the name is used again. Throws {@link
-     * IllegalArgumentException} with the names of all groups if the cluster has no such group.
+     * The result stands for one group: after its removal, all calls fail, also if the name is used again. A new client
+     * gets the group that has the name at its first contact with the cluster, however old its files are.
+     *
+     * @throws IllegalArgumentException with the names of all groups if the cluster has no such group
+     * @throws io.concordat.client.ClientException NO_QUORUM if the name is new to this client, and no quorum answers
      */
     public Group group(String name) {
         return clientGroup(name);

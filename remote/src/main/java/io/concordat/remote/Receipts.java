@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
 public final class Receipts {
     private final ClientGroup group;
     private final Duration timeout;
-    private final int number;
+
     private final ClientResources resources;
 
     Receipts(ClientResources resources, ClientGroup group, Duration timeout) {
         this.resources = resources;
         this.group = group;
         this.timeout = timeout;
-        this.number = resources.groupNumber(group.name());
+
         if (whyNone() != null) {
             // The cluster may have switched its protocol.
             resources.refresh();
@@ -59,7 +59,7 @@ public final class Receipts {
     }
 
     private Receipt.Check check(Receipt receipt) {
-        return resources.proofs().check(number, receipt);
+        return resources.proofs().check(group.client().group(), receipt);
     }
 
     /** The result of a call, and the verified receipt of its command. */

@@ -21,12 +21,12 @@ final class PackageOrder {
             "host restore group replica apply intake idle peers context leading diagnosis epoch snapshot log execution"
                     + " state",
             "node",
-            "restore local forming http member meters directory code process",
+            "restore local founding forming http member meters directory code process",
             "net",
             "peer client guest handshake trust tls certificate frame socket",
             "simulation",
             "shrinking twins restore faults clients cluster monitor world plan byzantine invariants machines"
-                    + " network disk cpu time");
+                    + " network disk cpu protocol time");
 
     private static final Pattern INTERNAL =
             Pattern.compile("io\\.concordat\\.([a-z]+)\\.internal\\.(?!legacy)([a-z]+)(\\..*)?");

@@ -11,6 +11,7 @@ import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.RemovedGroup;
 import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.CloseHooks;
+import io.concordat.client.internal.DialerByName;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.KnownEpochs;
@@ -70,7 +71,7 @@ public final class ClientCore {
     public final CloseHooks services = new CloseHooks();
 
     /** The index before the first batch of the group. */
-    public final long floor;
+    public volatile long floor;
 
     private final SortedMap<Integer, Rejection> rejections = new TreeMap<>();
     private final IdempotentRequests calls;
@@ -85,6 +86,8 @@ public final class ClientCore {
 
     /** In which the group runs. Only its answers count. */
     private long epoch;
+
+    private boolean answered;
     /** An epoch that the group has certainly reached. It may be one behind group 0. */
     private volatile long reachedEpoch;
 
@@ -114,11 +117,8 @@ public final class ClientCore {
         this.replicas = new ReplicaReads(context, connections, calls);
         this.stopListening =
                 known == null ? () -> {} : known.listen(longer -> context.loop.execute(this::enterNewestEpoch));
-        Configuration newest = known == null ? null : known.newestConfiguration();
-        this.floor = newest == null
-                ? 0
-                : newest.group(first.group()).map(newest::floorOf).orElse(0L);
-        if (newest != null && newest.hasRemoved(first.group())) {
+        this.floor = floorOf(first.group());
+        if (known != null && known.hasRemoved(first.group())) {
             context.loop.execute(this::enterNewestEpoch);
         }
     }
@@ -127,6 +127,11 @@ public final class ClientCore {
     private static long epochOf(int group, EpochHistory history) {
         Configuration configuration = history.configuration();
         return configuration == null ? history.epoch() : configuration.epochOf(group);
+    }
+
+    private long floorOf(int group) {
+        Configuration newest = known == null ? null : known.newestConfiguration();
+        return newest == null ? 0 : newest.group(group).map(newest::floorOf).orElse(0L);
     }
 
     private static ClientSetup setupIn(ClientSetup earlier, KnownEpochs known, EpochHistory history) {
@@ -478,6 +483,7 @@ public final class ClientCore {
             } else if (context.setup.nodes().contains(connection.node())) {
                 answeredByVoter(connection, answer, named == epoch);
             } else if ((named == epoch ? answer : answer.outdated()) instanceof Answer.QueryAnswer read) {
+                groupAnswered();
                 calls.answeredByLearner(connection, read);
             }
         }
@@ -553,15 +559,20 @@ public final class ClientCore {
 
     /** Runs after {@link #known} has grown. */
     private void enterNewestEpoch() {
-        if (known == null || context.isClosed() || closesAsRemoved()) {
+        if (known == null || context.isClosed()) {
+            return;
+        }
+        boolean moved = followsName();
+        if (closesAsRemoved()) {
             return;
         }
         EpochHistory history = known.history();
         context.setup = setupIn(context.setup, known, history);
         context.flow.use(context.setup.limits());
+
         clusterEpoch = history.epoch();
         long ofGroup = epochOf(context.setup.group(), history);
-        if (ofGroup == epoch) {
+        if (ofGroup == epoch && !moved) {
             sessions.all().forEach(SessionCore::useLimits);
             return;
         }
@@ -579,6 +590,8 @@ public final class ClientCore {
         for (NodeConnection connection : connections.all()) {
             if (history.roster().member(connection.node()).isEmpty()) {
                 connection.drop(ErrorCode.NO_SUCH_NODE.name(), "node " + connection.node() + " is no longer a member");
+            } else if (moved) {
+                connection.drop(ErrorCode.CONNECTION_LOST.name(), "the name belongs to a later group");
             } else if (connection.missedEvents) {
                 connection.drop(ErrorCode.CONNECTION_LOST.name(), "events are missing");
                 router.routing().sentEvents(connection.node());
@@ -627,7 +640,31 @@ public final class ClientCore {
         return session != null && session.expects(answer);
     }
 
+    /** The program may now have data of this group, so the client must never move to another one. */
+    public void groupAnswered() {
+        if (!answered && context.setup.dialer() instanceof DialerByName named) {
+            named.answeredIn(clusterEpoch);
+        }
+        answered = true;
+    }
+
+    /** Returns whether the client has moved to a later group with its name. See {@link DialerByName}. */
+    private boolean followsName() {
+        if (answered || !(context.setup.dialer() instanceof DialerByName named)) {
+            return false;
+        }
+        int group = named.group();
+        if (group == context.setup.group()) {
+            return false;
+        }
+        context.setup = Setups.ofGroup(context.setup, group);
+        floor = floorOf(group);
+        named.dialFor(group);
+        return true;
+    }
+
     private void served() {
+        groupAnswered();
         if (reachedEpoch != epoch) {
             reachedEpoch = epoch;
         }

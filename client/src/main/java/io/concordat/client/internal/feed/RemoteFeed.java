@@ -37,10 +37,11 @@ public final class RemoteFeed {
     private final ClientCore client;
     private final ClientContext context;
     private final int preferred;
-    private final long afterIndex;
-    private final FeedTally tally;
+    private final boolean fromTheBeginning;
     private final FeedDelivery delivery;
     private final WakeUp wakeUp;
+    private long afterIndex;
+    private FeedTally tally;
     private List<FeedSource> sources = List.of();
     private long epoch = -1;
     private int quorum;
@@ -52,6 +53,7 @@ public final class RemoteFeed {
         this.client = client;
         this.context = client.context;
         this.preferred = preferred;
+        this.fromTheBeginning = afterIndex == 0;
         this.afterIndex = afterIndex;
         this.tally = new FeedTally(afterIndex);
         this.delivery = new FeedDelivery(context, group, listener, this::advance);
@@ -61,12 +63,8 @@ public final class RemoteFeed {
     /** Any thread. The subscription ends with the client. A {@code preferred} learner is the only source. */
     public static Subscription start(
             ClientCore client, String group, int preferred, long afterIndex, Changes.Listener listener) {
-        RemoteFeed feed = new RemoteFeed(
-                client,
-                group,
-                preferred,
-                afterIndex == 0 ? client.floor : afterIndex,
-                Objects.requireNonNull(listener, "listener"));
+        RemoteFeed feed =
+                new RemoteFeed(client, group, preferred, afterIndex, Objects.requireNonNull(listener, "listener"));
         client.services.add(
                 () -> {
                     feed.delivery.end(
@@ -98,7 +96,11 @@ public final class RemoteFeed {
 
     private void followEpoch() {
         long newest = client.epoch();
-        if (newest == epoch) {
+        if (fromTheBeginning && afterIndex != client.floor) {
+            // The floor changes only before the group's first answer.
+            afterIndex = client.floor;
+            tally = new FeedTally(afterIndex);
+        } else if (newest == epoch) {
             return;
         }
         epoch = newest;
@@ -135,6 +137,7 @@ public final class RemoteFeed {
         while (delivery.hasRoom()) {
             FeedPiece piece = tally.next(now);
             if (piece != null) {
+                client.groupAnswered();
                 delivery.add(piece);
                 continue;
             }
@@ -156,6 +159,9 @@ public final class RemoteFeed {
         List<FeedSource> refusing =
                 sources.stream().filter(source -> source.refusal() != null).toList();
         boolean served = sources.stream().filter(FeedSource::serves).count() >= tally.vouchers();
+        if (served) {
+            client.groupAnswered();
+        }
         if (served || refusing.size() < tally.vouchers()) {
             refusedSince = NOT_REFUSED;
         } else {

@@ -27,6 +27,22 @@ public final class Setups {
                 roster.byzantine() ? ReplyRule.MATCHING : ReplyRule.LEADER);
     }
 
+    /** The same client for another group. */
+    public static ClientSetup ofGroup(ClientSetup setup, int group) {
+        return new ClientSetup(
+                setup.cluster(),
+                group,
+                setup.nodes(),
+                setup.clientKey(),
+                setup.signer(),
+                setup.dialer(),
+                setup.runtime(),
+                setup.callbacks(),
+                setup.limits(),
+                setup.timeouts(),
+                setup.replies());
+    }
+
     /** How many nodes may fail while the group continues. */
     public static int toleratedFaults(ClientSetup setup) {
         return FaultModel.of(setup.replies().everyMember())

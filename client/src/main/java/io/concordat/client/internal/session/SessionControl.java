@@ -142,7 +142,9 @@ final class SessionControl {
             return null;
         }
         if (state().awaitsGrant()) {
-            return Bundle.open(as, nonce, timeToLive, context::sign);
+            // Until the first answer, the client may still correct the number of its group.
+            identity = context.identity(as.session());
+            return Bundle.open(identity, nonce, timeToLive, context::sign);
         }
         if (closeBy != Long.MAX_VALUE && window.isEmpty()) {
             return Bundle.close(as, context::sign);
