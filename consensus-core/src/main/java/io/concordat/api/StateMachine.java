@@ -160,7 +160,8 @@ public interface StateMachine {
      * any group was removed, because it may have the name of that group.
      *
      * <p>An exception stops the replica. So before a group is added, the members try this call on a machine and a state
-     * that they throw away, and refuse the change if it fails.
+     * that they throw away, and refuse the change if it fails. A restore has no such trial, nor has a machine that is
+     * hosted as a single object.
      *
      * @param floor the wall clock of the restore or the creation, in microseconds since 1970; equal on all replicas
      */
