@@ -84,11 +84,12 @@ final class SessionPace {
     /** How many commands a bundle may take now; 0 if none may be sent. */
     int room(List<SentBundle> inFlight) {
         int most = (int) Math.ceil(used * share());
-        int free = most;
+        // Commands that travel keep no state machine busy, so a distant session needs more than its share.
+long free = most + (isFar() ? (long) ((most - 1) * Math.min(1, fastestNanos / SHARE_NANOS)) : 0);
         for (SentBundle sent : inFlight) {
             free -= sent.count();
         }
-        return context.now() < nextBundleAt(inFlight.size()) ? 0 : Math.max(0, Math.min(free, most - most / 2));
+        return context.now() < nextBundleAt(inFlight.size()) ? 0 : (int) Math.max(0, Math.min(free, most - most / 2));
     }
 
     /** {@link Long#MAX_VALUE} if only an answer makes room. */
@@ -96,9 +97,9 @@ final class SessionPace {
         if (inFlight < NEAR) {
             return turnAt;
         }
-        boolean far = answers == SAMPLES && fastestNanos > PACE_NANOS;
-        return far && inFlight < FAR ? lastSent + PACE_NANOS : Long.MAX_VALUE;
-    }
+        return isFar() && inFlight < FAR ? lastSent + PACE_NANOS : Long.MAX_VALUE; }
+
+private boolean isFar() { return answers == SAMPLES && fastestNanos > PACE_NANOS; }
 
     long attemptNanos() {
         return timeouts.attempt() * (inCrowd() ? ATTEMPTS_IN_CROWD : 1);
