@@ -88,6 +88,9 @@ class WhileLeadingTest {
                 events.add("starts");
                 mayReturn.acquireUninterruptibly();
                 Outcome late = node.group(tenant).submit(Bytes.EMPTY).join();
+                if (late instanceof Outcome.Refused) {
+                    assertThatThrownBy(() -> node.status(tenant)).hasMessageContaining("of this task was removed");
+                }
                 events.add(late instanceof Outcome.Refused ? "is refused" : "writes");
             });
             assertThat(events.take()).isEqualTo("starts");

@@ -91,19 +91,20 @@ class OverloadTest {
         assertThat(group.count("Reply")).as("%s", group.outcomes).isGreaterThan(200 + 80);
     }
 
-    @Test void aDistantGroupCarriesNearlyAllThatItsMachineCanExecute() {
-OverloadedGroup group = new OverloadedGroup("pbft", 20_000, 1);
-group.world.network.distance(150_000_000, 0);
-group.offer(45);
-group.pass(10);
-group.outcomes.clear();
-group.pass(20);
+    @Test
+    void aDistantGroupCarriesNearlyAllThatItsMachineCanExecute() {
+        OverloadedGroup group = new OverloadedGroup("pbft", 20_000, 1);
+        group.world.network.distance(150_000_000, 0);
+        group.offer(45);
+        group.pass(10);
+        group.outcomes.clear();
+        group.pass(20);
 
-assertThat(group.outcomes).containsOnlyKeys("Reply");
-assertThat(group.count("Reply")).isGreaterThan(20 * 43);
-}
+        assertThat(group.outcomes).containsOnlyKeys("Reply");
+        assertThat(group.count("Reply")).isGreaterThan(20 * 43);
+    }
 
-@Test
+    @Test
     void aLastingOverloadIsRefusedLongBeforeTheDeadline() {
         OverloadedGroup group = new OverloadedGroup("raft", 50_000, 1);
         group.offer(60);

@@ -4,6 +4,7 @@ import io.concordat.cli.GroupSize;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.PathArguments;
+import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.node.ClusterImport;
@@ -56,6 +57,9 @@ public final class RestoreCommand extends ResultCommand {
     @Option(names = "--protocol", paramLabel = "raft|pbft", description = "The protocol (default: as in the backup).")
     private @Nullable String protocol;
 
+    @Mixin
+    private UnusedOptions unused = new UnusedOptions();
+
     @Option(
             names = "--nodes",
             paramLabel = "N",
@@ -91,6 +95,9 @@ public final class RestoreCommand extends ResultCommand {
     @Override
     public Integer call() throws IOException {
         Warnings warnings = new Warnings();
+        if (protocol != null) {
+            protocol = unused.protocol(ClusterFile.protocolName(protocol), settings.get("protocol"));
+        }
         if (ClusterImport.accepts(file)) {
             String content = "it has the data of " + file + ", but native clients need new keys and rights";
             return report(imported(warnings), content, warnings);

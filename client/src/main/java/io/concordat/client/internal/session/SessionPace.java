@@ -85,7 +85,7 @@ final class SessionPace {
     int room(List<SentBundle> inFlight) {
         int most = (int) Math.ceil(used * share());
         // Commands that travel keep no state machine busy, so a distant session needs more than its share.
-long free = most + (isFar() ? (long) ((most - 1) * Math.min(1, fastestNanos / SHARE_NANOS)) : 0);
+        long free = most + (isFar() ? (long) ((most - 1) * Math.min(1, fastestNanos / SHARE_NANOS)) : 0);
         for (SentBundle sent : inFlight) {
             free -= sent.count();
         }
@@ -97,9 +97,12 @@ long free = most + (isFar() ? (long) ((most - 1) * Math.min(1, fastestNanos / SH
         if (inFlight < NEAR) {
             return turnAt;
         }
-        return isFar() && inFlight < FAR ? lastSent + PACE_NANOS : Long.MAX_VALUE; }
+        return isFar() && inFlight < FAR ? lastSent + PACE_NANOS : Long.MAX_VALUE;
+    }
 
-private boolean isFar() { return answers == SAMPLES && fastestNanos > PACE_NANOS; }
+    private boolean isFar() {
+        return answers == SAMPLES && fastestNanos > PACE_NANOS;
+    }
 
     long attemptNanos() {
         return timeouts.attempt() * (inCrowd() ? ATTEMPTS_IN_CROWD : 1);

@@ -26,6 +26,7 @@ import io.concordat.node.internal.directory.NodeKeys;
 import io.concordat.node.internal.meters.MeterBindings;
 import io.concordat.runtime.internal.CertificateFacts;
 import io.concordat.runtime.internal.FallbackObserver;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -110,6 +111,15 @@ public abstract class HostedNode implements Node, MemberIdentity {
         return number;
     }
 
+    /** The task of a removed group must not reach a later group of its name. */
+    private int numberForCaller(String group) {
+        int number = number(group);
+        if (jobs.callerLeadsNamesakeOf(group, number)) {
+            throw new IllegalArgumentException("the group '" + group + "' of this task was removed");
+        }
+        return number;
+    }
+
     /** Lets the node's {@code client} of a group read this member. */
     protected final Group withOwnMember(ClientGroup client) {
         if (jobs.callerLeadsNamesakeOf(client.name(), client.client().group())) {
@@ -189,7 +199,7 @@ public abstract class HostedNode implements Node, MemberIdentity {
 
     @Override
     public GroupStatus status(String group) {
-        return host.status(number(group));
+        return host.status(numberForCaller(group));
     }
 
     @Override
@@ -199,13 +209,13 @@ public abstract class HostedNode implements Node, MemberIdentity {
 
     @Override
     public AutoCloseable onStatusChange(String group, Consumer<GroupStatus> listener) {
-        return host.onStatusChange(number(group), listener);
+        return host.onStatusChange(numberForCaller(group), listener);
     }
 
     @Override
     public AutoCloseable whileLeading(String group, LeaderTask task) {
         Objects.requireNonNull(task, "task");
-        return jobs.ofGroup(number(group), task);
+        return jobs.ofGroup(numberForCaller(group), task);
     }
 
     @Override
@@ -219,12 +229,15 @@ public abstract class HostedNode implements Node, MemberIdentity {
 
     @Override
     public CompletableFuture<GroupStatus> transferLeadership(String group, int node) {
-        return host.transferLeadership(number(group), node);
+        if (node != 0 && configuration().roster().member(node).isEmpty()) {
+            Logs.of(HostedNode.class).warn("group {}: the leader stays, because node {} is not a member", group, node);
+        }
+        return host.transferLeadership(numberForCaller(group), node);
     }
 
     @Override
     public AutoCloseable listen(String group, long afterIndex, Changes.Listener listener) {
-        return host.listen(number(group), afterIndex, listener);
+        return host.listen(numberForCaller(group), afterIndex, listener);
     }
 
     /** The metrics of the groups by their names, for any thread. */
