@@ -114,8 +114,8 @@ class DifferingMembersTest {
     /** Leaves node 2 with the contents of the others, in a tree of another shape. */
     private static SimulatedNode reshape(ScriptedChanges script) {
         SimulatedNode node = script.cluster.node(2);
-        script.pass(200);
-        damage(node).inflictPassing(1, () -> true);
+        // At some moments the keys fall near the edge of a leaf, and their removal restores the former shape.
+script.pass(120); damage(node).inflictPassing(1, () -> true);
         script.until(
                 "the keys are added and removed",
                 () -> !damage(node).pending() && damage(node).present() == 0);
