@@ -231,7 +231,8 @@ class FoundingTest {
     void aRefusalLeavesTheNonceUnused() throws IOException {
         assertThatThrownBy(() -> with(Map.of("tls", "false"))).hasMessageContaining("TLS");
         assertThatThrownBy(() -> with(Map.of("protocol", "raft"))).hasMessageContaining("pbft and as raft");
-        assertThatThrownBy(() -> with(Map.of("limits.state-bytes", "8GiB")).found(a))
+        assertThatThrownBy(() -> with(Map.of("limits.state-bytes", "8GiB", "jvm.heap", "512MiB"))
+                        .found(a))
                 .hasMessageContaining("heap");
         assertThatThrownBy(() -> new Founding("raft", lines.subList(1, 4), admin, SETTINGS).found(a))
                 .hasMessageContaining("none of the lines");

@@ -115,7 +115,8 @@ class DifferingMembersTest {
     private static SimulatedNode reshape(ScriptedChanges script) {
         SimulatedNode node = script.cluster.node(2);
         // At some moments the keys fall near the edge of a leaf, and their removal restores the former shape.
-script.pass(120); damage(node).inflictPassing(1, () -> true);
+        script.pass(120);
+        damage(node).inflictPassing(1, () -> true);
         script.until(
                 "the keys are added and removed",
                 () -> !damage(node).pending() && damage(node).present() == 0);
