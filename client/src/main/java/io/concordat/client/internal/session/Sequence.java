@@ -22,6 +22,8 @@ public final class Sequence {
     static final Outcome BROKEN = new Outcome.Refused(
             ErrorCode.BUSY.name(), "it was not sent, because its sequence had ended; submit it again");
 
+    private static final String LATER = " (later commands may have been executed too; resume by their replies)";
+
     /** Two full bundles in flight, and two that follow at once. */
     private static final int MOST_COMMANDS = 4_000;
 
@@ -123,8 +125,8 @@ public final class Sequence {
             String where = "after " + replies + " executed commands of the sequence: ";
             failure = new OutcomeException(
                     outcome instanceof Outcome.Refused refused
-                            ? new Outcome.Refused(refused.code(), where + refused.message())
-                            : new Outcome.Unknown(where + ((Outcome.Unknown) outcome).message()));
+                            ? new Outcome.Refused(refused.code(), where + refused.message() + LATER)
+                            : new Outcome.Unknown(where + ((Outcome.Unknown) outcome).message() + LATER));
         }
         return outcome;
     }
