@@ -86,6 +86,11 @@ public final class ClientGroup implements Group {
     }
 
     @Override
+    public ClientGroup withOwnSession(Duration timeToLive) {
+        return new ClientGroup(new ClientGroup(name, client, timeToLive, timeout), timeout, readsAt, mapping, member);
+    }
+
+    @Override
     public ClientGroup readingAt(int node) {
         if (node != 0 && !client.allMembers().contains(node)) {
             // The client's files may be older than the member.

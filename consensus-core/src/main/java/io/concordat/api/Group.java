@@ -41,6 +41,15 @@ public interface Group {
     Group within(Duration timeout);
 
     /**
+     * The same group with a further session, whose commands neither wait behind those of this one nor keep an order
+     * with them. Keep the result: its session is renewed until the client closes. A view without a shared session
+     * returns itself.
+     */
+    default Group withOwnSession(Duration timeToLive) {
+        return this;
+    }
+
+    /**
      * The same group, with queries answered by {@code node}, which stay linearizable. With 0 the leader answers, or the
      * program's own member if that is a learner. The group answers instead if {@code node} is down or refuses, or has
      * been silent for half of the call's time.

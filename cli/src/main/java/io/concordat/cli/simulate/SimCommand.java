@@ -215,6 +215,7 @@ public final class SimCommand extends ResultCommand {
         group.protocol = unused.protocol(group.protocol, settings.remove("protocol"));
         unused.noteIf(byzantine == null, "without --byzantine", "--byzantine-nodes");
         unused.noteIf(!shrink.isZero() && (trace || onlyFaults != null), "with --trace or --only-faults", "--shrink");
+        settings.forEach((key, value) -> ConfigKeys.named(key).check(value));
         settings.keySet().stream()
                 .filter(key -> !key.equals(SYNC))
                 .filter(key -> HostSettings.includes(key) || ConfigKeys.OUTSIDE_SETTINGS.contains(key))
@@ -340,7 +341,7 @@ public final class SimCommand extends ResultCommand {
 
     private Simulation simulation() {
         try {
-            settings.forEach((key, value) -> ConfigKeys.named(key).check(value));
+
             Map<String, String> others = new TreeMap<>(settings);
             boolean sync = Boolean.parseBoolean(others.getOrDefault(SYNC, "true"));
             others.remove(SYNC);

@@ -158,10 +158,16 @@ public record GroupLimits(long state, long perClient) {
         values.put(STATE, ByteSizes.exact(state));
         // A share above the whole state still means all of it, and a default that stays can follow the state later.
         // A scaled default would count as chosen, and suddenly bind the programs that own their groups.
-        if (before.perClient <= before.state
-                && (before.isHalved() || !StateOwners.of(next).exist())) {
+        if (before.perClient <= before.state && (before.isHalved() || !hasOwners(next))) {
             values.put(PER_CLIENT, ByteSizes.exact(share));
         }
         return next.withSettings(Settings.of(values));
+    }
+
+    /** Whether some keys may fill a whole group. */
+    static boolean hasOwners(Configuration configuration) {
+        return configuration.revision() >= REVISION
+                && !configuration.roster().byzantine()
+                && usual(configuration.settings()).hasUsualShare();
     }
 }

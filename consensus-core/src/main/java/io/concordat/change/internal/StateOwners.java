@@ -23,9 +23,7 @@ public record StateOwners(boolean exist, List<Integer> sharedGroups, List<Bytes>
     public static final StateOwners NONE = new StateOwners(false, List.of(), List.of());
 
     static StateOwners of(Configuration configuration) {
-        if (configuration.revision() < GroupLimits.REVISION
-                || configuration.roster().byzantine()
-                || !GroupLimits.usual(configuration.settings()).hasUsualShare()) {
+        if (!GroupLimits.hasOwners(configuration)) {
             return NONE;
         }
         return new StateOwners(

@@ -9,7 +9,6 @@ import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
-import io.concordat.client.ClientGroup;
 import io.concordat.etcd.internal.exchange.RefusalLog;
 import io.concordat.etcd.internal.state.Accounts;
 import io.concordat.etcd.internal.state.EtcdError;
@@ -93,9 +92,7 @@ public final class StoreLink {
         this.reads = backend.link().apply(group.within(READ_TIMEOUT));
         this.writes = backend.link().apply(group.within(WRITE_TIMEOUT));
         // Sessions take turns, so in one of their own, renewals are neither delayed nor refused by a backlog of writes.
-        this.renewals = group instanceof ClientGroup shared
-                ? backend.link().apply(new ClientGroup(shared.name(), shared.client(), SESSION_LIFE, WRITE_TIMEOUT))
-                : writes;
+        this.renewals = backend.link().apply(group.withOwnSession(SESSION_LIFE).within(WRITE_TIMEOUT));
         long id = context.cluster().u64(0);
         this.cluster = id == 0 ? 1 : id;
         this.node = context.node().id();
