@@ -7,8 +7,9 @@ public final class Concordat {
     private Concordat() {}
 
     /**
-     * A node with its data in {@code home}. For a member of a cluster, {@code concordat init} has created this
-     * directory. With {@link NodeBuilder#raft} it is a group of one, and the directory is created at the first start.
+     * A node with its data in {@code home}. With {@link NodeBuilder#peers}, or as a group of one with {@link
+     * NodeBuilder#raft}, the node creates the directory at its first start. Otherwise the directory must have been
+     * written before, for example by {@code concordat init}.
      */
     public static NodeBuilder node(Path home) {
         return new NodeBuilder(home);

@@ -44,12 +44,12 @@ public final class NodeBuilder {
 
     /**
      * Makes this a group of one member under Raft: {@code name=host:port}. Without {@link #openPorts} the address is
-     * not used. Create groups of several members with {@code concordat init}.
+     * not used. Create groups of several members with {@link #peers} or {@code concordat init}.
      */
     public NodeBuilder raft(String member) {
         if (member.indexOf(',') >= 0) {
             throw new IllegalArgumentException("'" + member + "' names several members: make their directories with"
-                    + " `concordat init` and start each with Concordat.node(directory)");
+                    + " `concordat init` and start each with Concordat.node(directory), or use peers(...)");
         }
         if (!MEMBER.matcher(member).matches()) {
             throw new IllegalArgumentException("'" + member + "' is not name=host:port");
@@ -117,8 +117,8 @@ public final class NodeBuilder {
      * added.
      *
      * <p>A further call with the same name adds a newer {@linkplain StateMachine#version version}. The cluster runs its
-     * present version until an administrator upgrades it; a new group begins with the oldest. A group of one
-     * activates the newest version when it starts.
+     * present version until an administrator upgrades it; a new cluster begins with the oldest, and a group that is
+     * added later with the newest. A group of one without ports activates the newest version when it starts.
      */
     public NodeBuilder host(String name, Supplier<StateMachine> machines) {
         if (!name.matches("[A-Za-z0-9._-]{1,64}")) {
@@ -148,7 +148,7 @@ public final class NodeBuilder {
     /**
      * Sets a setting by its name in {@code concordat config docs}, such as {@code client.timeout}. For a member of a
      * cluster, only settings of {@code node.toml} are allowed; those of {@code cluster.toml} must be equal on all
-     * members.
+     * members. With {@link #peers} they are allowed too, and apply only to the cluster's first configuration.
      */
     public NodeBuilder set(String key, String value) {
         settings.put(key, value);
