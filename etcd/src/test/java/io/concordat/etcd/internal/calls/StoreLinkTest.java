@@ -98,7 +98,8 @@ class StoreLinkTest {
     }
 
     private StoreLink link() {
-        Node node = stub(Node.class, Map.of("id", SELF, "group", stub(Group.class, Map.of())));
+        Group main = stub(Group.class, Map.of("withOwnSession", stub(Group.class, Map.of())));
+Node node = stub(Node.class, Map.of("id", SELF, "group", main));
         ServiceFront.Context context = stub(
                 ServiceFront.Context.class,
                 Map.of(
