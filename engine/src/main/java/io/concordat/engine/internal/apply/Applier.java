@@ -154,7 +154,7 @@ public final class Applier {
                 clock, hasher, divergence.hashes, this::freeze, frozen -> Fingerprint.valueOf(frozen.root()));
         this.clusterNanos = first.effectiveNanos();
         this.metrics = first.metrics();
-        this.room = new RoomWatch(name, first);
+        this.room = new RoomWatch(name, first.useOfGroup(), first.useOfFullestClient());
         this.applied = first.appliedIndex();
         StaleAnswers answers = new StaleAnswers(context, divergence, calls, () -> stopped ? null : machine);
         context.parts().localReads.attach(answers, applied, context.limits());
@@ -217,7 +217,7 @@ public final class Applier {
     private void refresh() {
         SortedMap<String, Long> before = metrics;
         metrics = machine().metrics();
-        room.refresh(machine());
+        room.refresh(machine().useOfGroup(), machine().useOfFullestClient(), metrics);
         boolean idle = samples.tick(applied)
                 && metrics.equals(before)
                 && context.parts().sleeps();

@@ -1,8 +1,13 @@
 package io.concordat.engine.internal.apply;
 
-import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.change.internal.EtcdQuota;
+import io.concordat.engine.internal.execution.StateLimit;
 import io.concordat.engine.internal.execution.StateUse;
 import io.concordat.runtime.internal.Logs;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 
 /** Reports how full a state is, and warns in the log before commands are refused. */
@@ -15,18 +20,20 @@ public final class RoomWatch {
     private final String group;
     private volatile StateUse ofGroup;
     private volatile StateUse ofClient;
+    private volatile StateUse ofEtcd = useOfEtcd(Map.of());
     private long notedPercent;
 
-    RoomWatch(String group, GroupMachine machine) {
+    RoomWatch(String group, StateUse ofGroup, StateUse ofClient) {
         this.group = group;
-        this.ofGroup = machine.useOfGroup();
-        this.ofClient = machine.useOfFullestClient();
+        this.ofGroup = ofGroup;
+        this.ofClient = ofClient;
     }
 
     /** On the applying loop, about once a second. */
-    void refresh(GroupMachine machine) {
-        ofGroup = machine.useOfGroup();
-        ofClient = machine.useOfFullestClient();
+    void refresh(StateUse ofGroup, StateUse ofFullestClient, Map<String, Long> metrics) {
+        this.ofGroup = ofGroup;
+        this.ofClient = ofFullestClient;
+        this.ofEtcd = useOfEtcd(metrics);
         long percent = fullest().percent();
         String warning = warning();
         if (!warning.isEmpty() && percent >= notedPercent + STEP) {
@@ -36,8 +43,15 @@ public final class RoomWatch {
         notedPercent = Math.min(notedPercent, percent);
     }
 
+    /** The quota of an etcd store is below the limits of its group, so the store is full before they are near. */
+    private static StateUse useOfEtcd(Map<String, Long> metrics) {
+        long quota = metrics.getOrDefault("etcd.quota-bytes", 0L);
+        return new StateUse(
+                quota == 0 ? 0 : metrics.getOrDefault("etcd.bytes", 0L), new StateLimit(EtcdQuota.KEY, quota));
+    }
+
     private StateUse fullest() {
-        return ofClient.percent() > ofGroup.percent() ? ofClient : ofGroup;
+        return Collections.max(List.of(ofGroup, ofClient, ofEtcd), Comparator.comparingLong(StateUse::percent));
     }
 
     /** Empty while there is enough room. */
@@ -51,6 +65,6 @@ public final class RoomWatch {
 
     /** Of the limit that is nearest: that of the group, or that of a client key. */
     public long usedPercent() {
-        return fullest().percent();
+        return Math.max(ofGroup.percent(), ofClient.percent());
     }
 }

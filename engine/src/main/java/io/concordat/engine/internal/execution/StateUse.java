@@ -16,7 +16,7 @@ public record StateUse(long bytes, StateLimit limit) {
         return percent() < WARNING_PERCENT
                 ? Optional.empty()
                 : Optional.of("Room is running out: " + limit.subject(group) + " uses " + percent() + "% of "
-                        + limit.describe() + ". At the limit, commands that add data fail with STATE_FULL. "
+                        + limit.describe() + ". At the limit, commands that add data fail. "
                         + limit.cure());
     }
 }
