@@ -7,7 +7,6 @@ import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.Entry;
-import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
@@ -23,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns admitted bundles into proposals and follows them until they are executed. Confined to the loop.
  *
- * <p>A leader proposes batches; while leadership is transferred they wait. Where every member takes bundles, a member
- * that does not lead notifies its protocol that a client waits.
+ * <p>A leader proposes batches; while leadership is transferred they wait. The {@link Custody} handles the
+ * bundles that this replica cannot propose.
  *
  * <p>Batches grow with the load: while {@link #UNSYNCED} proposals are not yet synced, or {@link BatchPace} holds
  * the next one back, only a full batch follows. The {@link WorkWindow} bounds both.
@@ -37,9 +36,6 @@ public final class Batcher {
     /** Of full batches. More would only delay the bundles that arrive next. */
     private static final int MAX_UNSYNCED = 8;
 
-    private static final ClientFrames.Refusal NO_SPACE =
-            new ClientFrames.Refusal(ErrorCode.NO_SPACE, "free space is below disk.reserve");
-
     private final ReplicaContext context;
     private final Protocol protocol;
     private final PendingBundles pending;
@@ -51,11 +47,12 @@ public final class Batcher {
     private final DeadlineWatch deadlines = new DeadlineWatch();
     private final BatchPace pace = new BatchPace();
     private final WorkWindow window;
+    private final Custody custody;
     private Loop.@Nullable Timer wakeUp;
     private long wakesAt;
     private long lastProposal;
     private long lastAccepted;
-    private boolean refusesWrites;
+
     private Effect.Intake intake = Effect.Intake.OPEN;
 
     public Batcher(
@@ -71,6 +68,9 @@ public final class Batcher {
         this.replica = replica;
         this.window = pending.backpressure.window;
         this.queue = new FairQueue(window);
+        this.custody = context.everyMember()
+                ? new SharedCustody(replica, protocol, pending, queue, deadlines)
+                : new LeaderCustody(replica, pending, queue, deadlines);
         this.batchBytes = context.limits().batchBytes();
     }
 
@@ -84,10 +84,9 @@ public final class Batcher {
         if (entry == null) {
             return;
         }
-        if (!leads() && !context.everyMember()) {
-            pending.refuse(List.of(entry), notLeader());
-        } else if (lacksSpace() || (refusesWrites && isWrite(entry.bundle()))) {
-            pending.refuse(List.of(entry), NO_SPACE);
+        ClientFrames.Refusal refusal = custody.refusal(entry.bundle(), intake);
+        if (refusal != null) {
+            pending.refuse(List.of(entry), refusal);
 
         } else {
             add(entry);
@@ -107,18 +106,13 @@ public final class Batcher {
         }
     }
 
-    private ClientFrames.Refusal notLeader() {
-        int known = replica.role().leader();
-        return new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", known == 0 ? intake.successor() : known, true);
-    }
-
     /** Proposes what waits, as far as there is room. */
     public void next(long now) {
         pending.divideCapacity();
         if (leads()) {
             propose(now);
-        } else if (context.everyMember() && deadlines.changed(protocol.proposableTime(now))) {
-            replica.step(new Event.Due(deadlines.requestedDeadline()));
+        } else {
+            custody.follow(now);
         }
     }
 
@@ -199,29 +193,13 @@ public final class Batcher {
     public void intake(Effect.Intake change) {
         intake = change;
         if (intake.proposals() == Effect.Proposals.NO_SPACE) {
-            pending.refuse(queue.drain(), NO_SPACE);
-            if (context.everyMember()) {
-                refusePending();
-            }
+            pending.refuse(queue.drain(), Custody.NO_SPACE);
+            custody.groupLacksSpace();
         }
     }
 
-    /** Where every member takes bundles, reads pass through the log too. They continue while the protocol has room. */
     public void diskSpace(boolean full) {
-        refusesWrites = full && context.everyMember();
-        if (refusesWrites) {
-            refusePending();
-        }
-    }
-
-    private static boolean isWrite(Bundle bundle) {
-        return bundle.kind() == Bundle.Kind.COMMANDS || bundle.kind() == Bundle.Kind.OPEN;
-    }
-
-    /** Other members may still execute these bundles. */
-    private void refusePending() {
-        queue.drain();
-        pending.refuseAll(new ClientFrames.Refusal(ErrorCode.NO_SPACE, NO_SPACE.message(), 0, false));
+        custody.diskSpace(full);
     }
 
     public boolean lacksSpace() {
@@ -254,58 +232,23 @@ public final class Batcher {
     public void refused(long proposalId) {
         deadlines.refused(proposalId);
         List<Entry> entries = proposed.remove(proposalId);
-        if (entries == null) {
-            return;
-        }
-        if (context.everyMember()) {
-            entries.forEach(entry -> replica.stepLater(new Event.BundlePending(entry.bundle())));
-        } else {
-            pending.refuse(entries, intake.proposals() == Effect.Proposals.NO_SPACE ? NO_SPACE : notLeader());
+        if (entries != null) {
+            custody.notProposed(entries, intake);
         }
     }
 
     /** Called when {@link ReplicaLoop#role} returns the new role. Within a step. */
     public void roleChanged(Effect.RoleChanged before) {
-        Effect.RoleChanged now = replica.role();
+
         pace.leaderChanged();
 
         window.leaderChanged();
-        if (context.everyMember()) {
-            passOn();
-        } else if (before.role().leads() && (!leads() || now.term() != before.term())) {
-            if (!leads()) {
-                pending.leadsNoMore(now.leader());
-            }
-            // What was never proposed may be sent elsewhere at once; the outcome of the rest is unknown.
-            pending.refuse(queue.drain(), notLeader());
-            pending.refuseAll(new ClientFrames.Refusal(ErrorCode.LEADERSHIP_LOST, "", now.leader(), false));
-            deadlines.leaderChanged();
-            intake = Effect.Intake.OPEN;
-        }
+        intake = custody.roleChanged(before, intake);
     }
 
-    /** Where every member takes bundles, they stay pending when the primary changes: the next one proposes them. */
-    private void passOn() {
-        queue.drain();
-        deadlines.leaderChanged();
-        pending.all().forEach(entry -> {
-            if (leads()) {
-                queue.add(entry);
-            } else {
-                replica.stepLater(new Event.BundlePending(entry.bundle()));
-            }
-        });
-    }
-
-    /**
-     * An installed snapshot may contain pending bundles, whose replies were never sent. Proposed once more, they get
-     * the cached reply of their session. Not within a step.
-     */
+    /** Not within a step. */
     public void snapshotInstalled() {
-        if (context.everyMember()) {
-            pending.skipped();
-            passOn();
-        }
+        custody.snapshotInstalled();
     }
 
     /** Refuses bundles that have waited too long. {@code thinQuorum}: every quorum has a frame in transit. */
@@ -335,7 +278,7 @@ public final class Batcher {
 
     /** A leader proposes one more batch, with which the others learn at once that the last one is committed. */
     public void spreadCommit() {
-        if (!context.everyMember()) {
+        if (custody.leaderAnnouncesCommits()) {
             proposeEmpty();
         }
     }
@@ -360,66 +303,5 @@ public final class Batcher {
     public void stop(ClientFrames.Refusal why) {
         queue.drain();
         pending.refuseAll(why);
-    }
-
-    /**
-     * When cluster time must move on without client commands, because the state machine or a session waits for a
-     * deadline. Then a leader proposes an empty batch, one at a time.
-     */
-    static final class DeadlineWatch {
-        private long next = Long.MAX_VALUE;
-        private long proposal;
-        private long index;
-        private long requestedDeadline = Long.MAX_VALUE;
-
-        /** Whether an empty batch is needed; it would have the time {@code proposableNanos}. */
-        boolean due(long proposableNanos) {
-            return proposal == 0 && index == 0 && next <= proposableNanos;
-        }
-
-        /**
-         * At a member that cannot propose: whether {@link #requestedDeadline}, the deadline that its leader should
-         * meet, has changed.
-         */
-        boolean changed(long expectedNanos) {
-            long before = requestedDeadline;
-            requestedDeadline = next <= expectedNanos ? next : Long.MAX_VALUE;
-            return requestedDeadline != before;
-        }
-
-        long requestedDeadline() {
-            return requestedDeadline;
-        }
-
-        void proposed(long id) {
-            proposal = id;
-        }
-
-        void accepted(long id, long atIndex) {
-            if (id == proposal) {
-                proposal = 0;
-                index = atIndex;
-            }
-        }
-
-        void refused(long id) {
-            if (id == proposal) {
-                proposal = 0;
-            }
-        }
-
-        /** Everything up to {@code appliedIndex} is executed, and this is the next deadline. */
-        void applied(long appliedIndex, long nextDeadline) {
-            next = nextDeadline;
-            if (appliedIndex >= index) {
-                index = 0;
-            }
-        }
-
-        /** The proposal may be lost. */
-        void leaderChanged() {
-            proposal = 0;
-            index = 0;
-        }
     }
 }

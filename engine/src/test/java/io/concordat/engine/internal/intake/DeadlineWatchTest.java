@@ -2,7 +2,6 @@ package io.concordat.engine.internal.intake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.engine.internal.intake.Batcher.DeadlineWatch;
 import org.junit.jupiter.api.Test;
 
 class DeadlineWatchTest {
