@@ -19,6 +19,9 @@ module io.concordat.core {
     exports io.concordat.replica;
     exports io.concordat.runtime;
     exports io.concordat.transport;
+    exports io.concordat.batch.internal to
+            io.concordat.engine,
+            io.concordat.pbft;
     exports io.concordat.change.internal to
             io.concordat.client,
             io.concordat.engine,

@@ -2,6 +2,7 @@ package io.concordat.pbft;
 
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
+import io.concordat.batch.internal.StaleBundles;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.pbft.Certificates.Statement;
@@ -71,20 +72,18 @@ final class PendingRequests {
         }
     }
 
-    /** A client that has signed for its results got them from another bundle. An earlier copy needs no slot. */
     private void dropAcknowledged(Batch batch) {
         Map<Bytes, Map<Bytes, Long>> byKey = new LinkedHashMap<>();
         for (Bundle bundle : batch.bundles()) {
             if (bundle.kind() == Bundle.Kind.COMMANDS && queues.containsKey(bundle.clientKey())) {
                 byKey.computeIfAbsent(bundle.clientKey(), key -> new LinkedHashMap<>())
-                        .merge(bundle.session(), bundle.repliesAcknowledged(), Math::max);
+                        .merge(bundle.session(), StaleBundles.acknowledgedBy(bundle), Math::max);
             }
         }
         byKey.forEach((key, acknowledged) -> queues.computeIfPresent(key, (same, queue) -> {
             for (Iterator<Bundle> all = queue.values().iterator(); all.hasNext(); ) {
                 Bundle waiting = all.next();
-                if (waiting.kind() == Bundle.Kind.COMMANDS
-                        && waiting.lastNumber() <= acknowledged.getOrDefault(waiting.session(), -1L)) {
+                if (StaleBundles.isStale(waiting, acknowledged.getOrDefault(waiting.session(), StaleBundles.NONE))) {
                     all.remove();
                     watched.remove(waiting.digest());
                 }

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.intake;
 
 import io.concordat.batch.Bundle;
+import io.concordat.batch.internal.StaleBundles;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.context.ClientFrames;
@@ -296,17 +297,14 @@ public final class PendingBundles {
         refusedFrom.clear();
     }
 
-    /** The client has got their results from another bundle, so earlier copies of these commands need no slot. */
     private void dropAcknowledged(SessionKey key, Bundle executed) {
-        Waiting waiting = executed.kind() == Bundle.Kind.COMMANDS ? sessions.get(key) : null;
+        Waiting waiting = sessions.get(key);
         if (waiting == null) {
             return;
         }
         for (Iterator<Entry> all = waiting.entries.iterator(); all.hasNext(); ) {
             Entry entry = all.next();
-            if (entry.bundle.kind() == Bundle.Kind.COMMANDS
-                    && entry.bundle.lastNumber() < executed.firstNumber()
-                    && entry.bundle.lastNumber() <= executed.repliesAcknowledged()) {
+            if (StaleBundles.isStale(entry.bundle, StaleBundles.acknowledgedBy(executed))) {
                 entry.answered = true;
                 all.remove();
                 remove(key, waiting, entry);
