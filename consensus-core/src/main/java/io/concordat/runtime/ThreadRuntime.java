@@ -4,6 +4,7 @@ import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
+import io.concordat.runtime.internal.ElasticPool;
 import io.concordat.runtime.internal.OwnedThreads;
 import io.concordat.runtime.internal.PooledLoop;
 import io.concordat.runtime.internal.Uninterruptibly;
@@ -14,9 +15,6 @@ import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -40,7 +38,7 @@ public final class ThreadRuntime implements HostRuntime {
     private final Consumer<Throwable> failures;
     private final List<ThreadLoop> loops = new ArrayList<>();
     private final ExecutorService pool;
-    private final ExecutorService forPooledLoops;
+    private final ElasticPool forPooledLoops;
     private @Nullable Loop timersOfPooledLoops;
     private boolean closed;
 
@@ -55,13 +53,7 @@ public final class ThreadRuntime implements HostRuntime {
         this.failures = failures;
         pool = Executors.newFixedThreadPool(
                 Runtime.getRuntime().availableProcessors(), threads.factory(name + "-pool"));
-        forPooledLoops = new ThreadPoolExecutor(
-                0,
-                Integer.MAX_VALUE,
-                IDLE_THREAD.toNanos(),
-                TimeUnit.NANOSECONDS,
-                new SynchronousQueue<>(),
-                threads.factory(name + "-shared"));
+        forPooledLoops = new ElasticPool(threads.factory(name + "-shared"), IDLE_THREAD);
     }
 
     @Override

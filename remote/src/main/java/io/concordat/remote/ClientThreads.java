@@ -5,16 +5,12 @@ import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.ThreadRuntime;
+import io.concordat.runtime.internal.ElasticPool;
 import io.concordat.runtime.internal.OwnedThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /** Threads for any number of clients: a few loops that they share, and as many threads as callbacks block. */
 final class ClientThreads implements HostRuntime {
@@ -25,16 +21,7 @@ final class ClientThreads implements HostRuntime {
     private final ThreadRuntime runtime = new ThreadRuntime("client");
     private final List<Loop> loops = new ArrayList<>();
     private final OwnedThreads threads = new OwnedThreads();
-    private final ExecutorService callbacks = new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            1,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            this::callbackThread,
-            // Callbacks that were taken before the close may still need further threads.
-            (task, closed) -> callbackThread(task).start());
-    private final CallbackRelay relay = new CallbackRelay(callbacks);
+    private final ElasticPool callbacks = new ElasticPool(this::callbackThread, Duration.ofSeconds(1));
     private int next;
 
     private Thread callbackThread(Runnable task) {
@@ -42,12 +29,7 @@ final class ClientThreads implements HostRuntime {
     }
 
     Executor callbacks() {
-        return callback -> {
-            if (callbacks.isShutdown()) {
-                throw new RejectedExecutionException("the client is closed");
-            }
-            relay.execute(callback);
-        };
+        return callbacks;
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.concordat.remote;
+package io.concordat.runtime.internal;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,4 +1,4 @@
-package io.concordat.remote;
+package io.concordat.runtime.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
