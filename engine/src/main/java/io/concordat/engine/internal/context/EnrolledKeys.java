@@ -5,7 +5,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Invitation;
 import io.concordat.config.Membership;
-import io.concordat.crypto.Verifier;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,17 +17,9 @@ public final class EnrolledKeys {
     private final Map<Bytes, Invitation> invited = new TreeMap<>();
     private final Set<Bytes> clients;
     private final Set<Bytes> admins;
-    private final Verifier verifier;
-    private final Verifier caching;
-
-    EnrolledKeys(Membership membership, Verifier verifier) {
-        this(membership, null, verifier);
-    }
 
     /** {@code configuration} is null in epoch 0. */
-    public EnrolledKeys(Membership membership, @Nullable Configuration configuration, Verifier verifier) {
-        this.verifier = verifier;
-        this.caching = new Verifier.CachingVerifier(verifier);
+    public EnrolledKeys(Membership membership, @Nullable Configuration configuration) {
         this.clients = new TreeSet<>(membership.clientKeys());
         this.admins = new TreeSet<>(membership.adminKeys());
         membership.members().forEach(member -> members.put(member.node(), member.publicKey()));
@@ -36,15 +27,6 @@ public final class EnrolledKeys {
             configuration.clients().forEach(client -> Invitation.of(client)
                     .ifPresent(invitation -> invited.put(client.key(), invitation)));
         }
-    }
-
-    public Verifier verifier() {
-        return verifier;
-    }
-
-    /** For signatures that arrive several times, as those within certificates do. */
-    public Verifier cachingVerifier() {
-        return caching;
     }
 
     /** Null unless {@code node} is a voter. */

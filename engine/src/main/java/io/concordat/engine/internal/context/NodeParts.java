@@ -26,7 +26,6 @@ public record NodeParts(
         LogWriter writer,
         Loop readLoop,
         PeerIncarnations incarnations,
-        CryptoCounters counters,
         SharedByGroups shared,
         Consumer<String> failed) {
     /** Whether this node can leave epoch 0. */
@@ -39,8 +38,12 @@ public record NodeParts(
         return changes() ? epochs.known().configuration() : null;
     }
 
+    public CryptoCounters counters() {
+        return shared.counters;
+    }
+
     public Verifier verifier() {
-        return counters.counting(setup.verifier());
+        return counters().counting(setup.verifier());
     }
 
     public InlineTime inlineTime() {
@@ -61,6 +64,6 @@ public record NodeParts(
         Signer signer = history.memberAround(epoch, setup.self())
                 .map(own -> epochs.signer(own.key()))
                 .orElse(null);
-        return signer == null ? null : counters.counting(signer);
+        return signer == null ? null : counters().counting(signer);
     }
 }

@@ -136,6 +136,11 @@ public record ReplicaContext(
         return parts.node.verifier();
     }
 
+    /** For signatures that arrive several times: within certificates, or shared by the messages of many groups. */
+    public Verifier cachingVerifier() {
+        return parts.node.shared().cachingVerifier;
+    }
+
     /** Whether this node can leave epoch 0. */
     public boolean changes() {
         return parts.node.changes();

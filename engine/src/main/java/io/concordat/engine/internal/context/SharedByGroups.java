@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.context;
 
 import io.concordat.change.internal.EpochSettings;
+import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.leading.MoveSlots;
 import io.concordat.engine.internal.snapshot.PieceWindow;
@@ -18,6 +19,9 @@ public final class SharedByGroups {
     final PieceWindow pieces = new PieceWindow();
     public final InlineTime inlineTime;
     public final MoveSlots moveSlots = new MoveSlots();
+    public final SharedSeals seals = new SharedSeals();
+    final CryptoCounters counters = new CryptoCounters();
+    final Verifier cachingVerifier;
 
     private final HostRuntime runtime;
 
@@ -29,6 +33,7 @@ public final class SharedByGroups {
     /** {@code whole}: as for {@link #divide}. */
     public SharedByGroups(HostSetup whole) {
         this.runtime = whole.runtime();
+        this.cachingVerifier = new Verifier.CachingVerifier(counters.counting(whole.verifier()));
         this.inlineTime = new InlineTime(runtime.workClock());
         divide(whole);
     }

@@ -22,7 +22,7 @@ public final class FeedRights {
         Configuration newest = history.configuration();
         this.epoch = history.epoch();
         this.provesKeys = first.signing() || first.facts().tls();
-        this.keys = new EnrolledKeys(newest == null ? first.genesis() : newest.membership(), newest, first.verifier());
+        this.keys = new EnrolledKeys(newest == null ? first.genesis() : newest.membership(), newest);
         this.start = newest == null ? EpochStart.PLAIN : EpochStart.of(newest);
     }
 

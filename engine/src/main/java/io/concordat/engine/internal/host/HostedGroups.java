@@ -6,7 +6,6 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.context.CryptoCounters;
 import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.engine.internal.context.OpenedGroup;
 import io.concordat.engine.internal.context.PeerIncarnations;
@@ -112,15 +111,7 @@ public final class HostedGroups {
         Loop readLoop = runtime.newLoop("log-read");
         LogWriter writer = new LogWriter(runtime.newLoop("log"), setup.disk(), runtime.clock(), epochs::raiseFormat);
         return new HostedGroups(
-                new NodeParts(
-                        setup,
-                        epochs,
-                        writer,
-                        readLoop,
-                        incarnations,
-                        new CryptoCounters(),
-                        new SharedByGroups(whole),
-                        failed),
+                new NodeParts(setup, epochs, writer, readLoop, incarnations, new SharedByGroups(whole), failed),
                 new IdleGroups(setup, incarnations, epochs.electionTurns()),
                 opener,
                 opened);

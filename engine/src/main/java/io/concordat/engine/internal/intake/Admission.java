@@ -92,7 +92,7 @@ public final class Admission {
         this.clock = context.clock();
         this.keys = keys;
         // A bundle comes from its client and again with the primary's proposal where every member takes bundles.
-        this.verifier = context.everyMember() ? keys.cachingVerifier() : keys.verifier();
+        this.verifier = context.everyMember() ? context.cachingVerifier() : context.verifier();
         this.backpressure = backpressure;
         this.owner = owner;
     }

@@ -14,7 +14,6 @@ import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.engine.internal.context.PeerIncarnations;
 import io.concordat.engine.internal.context.PeerOutput;
 import io.concordat.engine.internal.context.SenderGuard;
-import io.concordat.engine.internal.context.SerialExecutor;
 import io.concordat.engine.internal.context.VerificationLane;
 import io.concordat.engine.internal.epoch.EpochCodec;
 import io.concordat.engine.internal.epoch.EpochMessage;
@@ -23,7 +22,6 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.runtime.Budget;
-import io.concordat.runtime.MpscQueue;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
@@ -33,10 +31,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -46,9 +41,7 @@ import org.slf4j.Logger;
  * <p>Received frames are verified off the loop, in order per peer and lane. Those of a protocol reach only the replica
  * of their epoch; those of the engine arrive in any epoch.
  *
- * <p>Sent messages wait in two queues per peer and lane: free ones leave at once, held ones after the write they depend
- * on is synced. Order is kept within a queue only, so that a heartbeat never waits for a sync. Messages are signed on
- * the connection's I/O thread, or in the pool under backlog; held ones are signed while the disk is still busy.
+ * <p>Sent messages get their route here, and leave through the {@link Outbox}.
  */
 public final class PeerTraffic implements PeerOutput {
     private static final Logger LOG = Logs.of(PeerTraffic.class);
@@ -69,10 +62,7 @@ public final class PeerTraffic implements PeerOutput {
     private final TreeMap<Integer, Long> byzantineReports = new TreeMap<>(); // the loop's
     private final TreeMap<Integer, Long> drops = new TreeMap<>(); // the loop's
 
-    private final TreeMap<Integer, SendQueue> queues = new TreeMap<>(); // the loop's
-    private final List<SendQueue> allQueues = new CopyOnWriteArrayList<>();
-    private volatile long durable;
-    private volatile boolean stopped;
+    private final Outbox outbox;
 
     /** Takes verified messages; {@code taken} must run when the loop has the message. */
     public interface MessageSink {
@@ -98,6 +88,7 @@ public final class PeerTraffic implements PeerOutput {
         this.setup = node.setup();
         this.known = known;
         this.pool = setup.runtime().pool();
+        this.outbox = new Outbox(setup.transport(), pool, node.shared().seals);
         this.engineOpener = new Envelope.Opener(
                 setup.signing(),
                 node.verifier(),
@@ -263,31 +254,12 @@ public final class PeerTraffic implements PeerOutput {
 
     /** Sends a message of the replica behind {@code from}, once write {@code afterSeq} is synced. On the loop. */
     public void send(Gate from, int to, Message message, long afterSeq) {
-        send(new Outgoing(to, message, afterSeq, from), from.context(), from.signer());
+        send(from, List.of(new Effect.Send(to, message, afterSeq)));
     }
 
     /** As above, for the messages of one step, which share a signature if they can. On the loop. */
     public void send(Gate from, List<Effect.Send> sends) {
-        Signer signer = from.signer();
-        if (signer == null || !from.sharesSignatures() || sends.size() == 1) {
-            sends.forEach(send -> send(from, send.to(), send.message(), send.afterSeq()));
-            return;
-        }
-        // No message is queued before its seal is complete.
-        List<Runnable> queueing = new ArrayList<>(sends.size());
-        SharedSeal shared = new SharedSeal(signer);
-        for (Effect.Send send : sends) {
-            Outgoing out = new Outgoing(send.to(), send.message(), send.afterSeq(), from);
-            Envelope.Route route = route(out, from.context());
-            if (route != null && send.message().signed()) {
-                shared = shared.isFull() ? new SharedSeal(signer) : shared;
-                Supplier<Frame> seal = shared.add(route, send.message());
-                queueing.add(() -> queue(out).add(out, seal, true));
-            } else {
-                queueing.add(() -> send(out, from.context(), signer));
-            }
-        }
-        queueing.forEach(Runnable::run);
+        send(new Outbox.Origin(from.signer(), from.sharesSignatures(), () -> from.equals(gate)), from.context(), sends);
     }
 
     /** Sends a message of the engine. On the loop. */
@@ -297,45 +269,30 @@ public final class PeerTraffic implements PeerOutput {
         boolean signs = message.signed() && setup.signing();
         Signer signer = signs ? node.signer(history, history.epoch()) : null;
         if (!signs || signer != null) {
-            send(new Outgoing(to, message, 0, null), history.context(history.epoch()), signer);
+            Outbox.Origin origin = new Outbox.Origin(signer, false, () -> true);
+            send(origin, history.context(history.epoch()), List.of(new Effect.Send(to, message, 0)));
         }
     }
 
-    /** {@code gate} is null for a message of the engine. */
-    private record Outgoing(int to, Message message, long afterSeq, @Nullable Gate gate) {}
-
-    private void send(Outgoing out, GroupContext context, @Nullable Signer signer) {
-        Envelope.Route route = route(out, context);
-        if (route != null) {
-            Signer by = out.message().signed() ? signer : null;
-            queue(out).add(out, () -> Envelope.seal(route, out.message(), by), by != null);
+    private void send(Outbox.Origin origin, GroupContext context, List<Effect.Send> sends) {
+        PeerIncarnations incarnations = node.incarnations();
+        List<Outbox.Outgoing> routed = new ArrayList<>(sends.size());
+        for (Effect.Send send : sends) {
+            long receiver = incarnations.incarnationOf(send.to());
+            // A peer that was never connected has no route. Protocols retransmit.
+            if (receiver != 0) {
+                Envelope.Route route =
+                        new Envelope.Route(context, setup.self(), incarnations.incarnation(), send.to(), receiver);
+                routed.add(new Outbox.Outgoing(origin, route, send.message(), send.afterSeq()));
+            }
         }
-    }
-
-    /** Null if nothing can be sent, as to a peer that was never connected. Protocols retransmit. */
-    private Envelope.@Nullable Route route(Outgoing out, GroupContext context) {
-        long receiver = node.incarnations().incarnationOf(out.to());
-        return receiver == 0 || stopped
-                ? null
-                : new Envelope.Route(context, setup.self(), node.incarnations().incarnation(), out.to(), receiver);
-    }
-
-    private SendQueue queue(Outgoing out) {
-        int to = out.to();
-        Lane lane = out.message().lane();
-        boolean held = out.afterSeq() > durable;
-        return queues.computeIfAbsent(2 * key(to, lane) + (held ? 1 : 0), k -> {
-            SendQueue fresh = new SendQueue(to, lane);
-            allQueues.add(fresh);
-            return fresh;
-        });
+        outbox.send(routed);
     }
 
     /** This write and all before it are synced. On the log writer's loop: held messages leave from there. */
     @Override
     public void durable(long ioSeq) {
-        durable = ioSeq;
-        allQueues.forEach(SendQueue::pump);
+        outbox.durable(ioSeq);
     }
 
     /**
@@ -343,56 +300,6 @@ public final class PeerTraffic implements PeerOutput {
      */
     @Override
     public void stop() {
-        stopped = true;
-        allQueues.forEach(SendQueue::pump);
-    }
-
-    /** Messages to one peer on one lane, in order. Each leaves after it is signed and its write is synced. */
-    private final class SendQueue {
-        private final int to;
-        private final Lane lane;
-        private final SerialExecutor signing;
-        private final MpscQueue<Sealed> queue = new MpscQueue<>();
-        private final AtomicInteger pumping = new AtomicInteger();
-
-        private record Sealed(long afterSeq, @Nullable Gate gate, Frame frame) {}
-
-        /** The I/O thread has to be woken for the frame anyway: signed there, it costs no second wake-up. */
-        SendQueue(int to, Lane lane) {
-            this.to = to;
-            this.lane = lane;
-            this.signing = new SerialExecutor(task -> setup.transport().prepare(to, lane, pool, task), pool);
-        }
-
-        void add(Outgoing out, Supplier<Frame> seal, boolean signed) {
-            Runnable task = () -> {
-                queue.offer(new Sealed(out.afterSeq(), out.gate(), seal.get()));
-                pump();
-            };
-            if (signed) {
-                signing.execute(task);
-            } else {
-                signing.executeHereWhenIdle(task);
-            }
-        }
-
-        /** Sends everything that may leave. Any thread; of several callers one works, for all of them. */
-        void pump() {
-            if (pumping.getAndIncrement() != 0) {
-                return;
-            }
-            int seen = 1;
-            do {
-                Sealed head = queue.peek();
-                while (head != null && (stopped || head.afterSeq <= durable)) {
-                    queue.poll();
-                    if (!stopped && (head.gate == null || head.gate.equals(gate))) {
-                        setup.transport().send(to, lane, head.frame);
-                    }
-                    head = queue.peek();
-                }
-                seen = pumping.addAndGet(-seen);
-            } while (seen != 0);
-        }
+        outbox.stop();
     }
 }

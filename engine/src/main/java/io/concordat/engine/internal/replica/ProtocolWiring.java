@@ -70,7 +70,7 @@ final class ProtocolWiring {
         HostSetup setup = context.setup();
         ProtocolFactory.SignatureContext signatures = new ProtocolFactory.SignatureContext(
                 context.groupContext(),
-                keys.cachingVerifier(),
+                context.cachingVerifier(),
                 keys::memberKey,
                 keys::maySend,
                 setup.signing(),
@@ -81,7 +81,7 @@ final class ProtocolWiring {
                 keys,
                 new Envelope.Opener(
                         setup.signing(),
-                        keys.verifier(),
+                        context.cachingVerifier(),
                         setup.protocol().codec(signatures),
                         setup.limits(),
                         protocol.relevance()),

@@ -144,7 +144,7 @@ public final class Replica extends ReplicaLoop {
                 !setup.protocol().promises().logsPrecedeCommitment());
         this.batcher = new Batcher(context, protocol, pending, progress, this);
         ProofService proofs = new ProofService(context, applier);
-        EnrolledKeys keys = new EnrolledKeys(setup.genesis(), context.history().configuration(), context.verifier());
+        EnrolledKeys keys = new EnrolledKeys(setup.genesis(), context.history().configuration());
         this.peers = peers;
         this.traffic = ProtocolWiring.gate(context, keys, protocol, this::received);
         this.snapshots = new ReplicaSnapshots(

@@ -18,8 +18,7 @@ class EnrolledKeysTest {
     private static final Bytes OTHER = Hash.of(Bytes.utf8("other")).bytes();
 
     private final EnrolledKeys enrolled = new EnrolledKeys(
-            new Membership(0, List.of(new Member(1, Hash.ZERO.bytes())), List.of(CLIENT, ADMIN), List.of(ADMIN)),
-            (key, message, signature) -> true);
+            new Membership(0, List.of(new Member(1, Hash.ZERO.bytes())), List.of(CLIENT, ADMIN), List.of(ADMIN)), null);
 
     @Test
     void X7_onlyAnAdministratorEndsOthersSessions() {

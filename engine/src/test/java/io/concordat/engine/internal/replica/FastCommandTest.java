@@ -19,7 +19,6 @@ import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.disk.InMemoryDisk;
 import io.concordat.engine.internal.apply.Applier;
-import io.concordat.engine.internal.context.CryptoCounters;
 import io.concordat.engine.internal.context.GroupCounters;
 import io.concordat.engine.internal.context.GroupParts;
 import io.concordat.engine.internal.context.NodeParts;
@@ -84,14 +83,8 @@ class FastCommandTest {
             FixedEpoch epochs = new FixedEpoch(setup);
             OpenedGroup opened = new GroupOpener(setup, epochs, 1).openAll().get(0);
             NodeParts node = new NodeParts(
-                    setup,
-                    epochs,
-                    null,
-                    stage.newLoop("read"),
-                    null,
-                    new CryptoCounters(),
-                    new SharedByGroups(setup),
-                    reason -> {});
+                    setup, epochs, null, stage.newLoop("read"), null, new SharedByGroups(setup), reason -> {});
+
             ReplicaContext home = new ReplicaContext(
                     new GroupParts(node, opened, new PeerTraffic(node, opened.known())), opened.start());
             machines.clear();

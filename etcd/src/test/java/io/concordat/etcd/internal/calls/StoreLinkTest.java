@@ -99,7 +99,7 @@ class StoreLinkTest {
 
     private StoreLink link() {
         Group main = stub(Group.class, Map.of("withOwnSession", stub(Group.class, Map.of())));
-Node node = stub(Node.class, Map.of("id", SELF, "group", main));
+        Node node = stub(Node.class, Map.of("id", SELF, "group", main));
         ServiceFront.Context context = stub(
                 ServiceFront.Context.class,
                 Map.of(
