@@ -3,6 +3,7 @@
 # Scale: 1
 #
 # Under 400 commands a second, all members are killed and started again on one core. Warm-up 8 s; 10 s are watched at the end.
+# Most of the gap is spent in the JIT compilers, in the TLS handshakes of cold JVMs, and in executing the log again.
 . "$(dirname "$0")/../lib/lib.sh"
 . "$ROOT/acceptance/lib/busy.sh"
 

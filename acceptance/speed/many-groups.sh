@@ -4,6 +4,9 @@
 #
 # Many groups on each node, in member processes with a heap of 2 GiB: 100 idle groups cost at most three times the CPU of one,
 # and 1,000 groups execute a command each, before and after a member is killed. At most 10 minutes.
+# The CPU time is that of one member soon after its start, without the JIT compilers. A member takes less once its code is
+# compiled, and more while clients keep their sessions alive. The client's sessions therefore live for an hour. It sends to
+# at most 20 groups at a time. The largest cluster gets a longer PBFT timeout, and on few cores no optimising compiler.
 #   [PROTOCOL=pbft] [MOST_GROUPS=1000] acceptance/run many-groups
 . "$(dirname "$0")/../lib/lib.sh"
 PIDS=()

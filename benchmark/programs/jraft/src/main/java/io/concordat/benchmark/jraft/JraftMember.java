@@ -31,19 +31,12 @@ public final class JraftMember {
     static Node start(String[] arguments, StateMachine machine) {
         JraftGroup group = new JraftGroup(Integer.parseInt(arguments[1]));
         PeerId self = group.member(Integer.parseInt(arguments[0]));
-        NodeOptions options = new NodeOptions();
-        options.setInitialConf(group.all());
-        options.setFsm(machine);
-        options.setLogUri(Path.of(arguments[2], "log").toString());
-        options.setRaftMetaUri(Path.of(arguments[2], "meta").toString());
+        NodeOptions options = options(group, machine, Path.of(arguments[2]));
         options.setSnapshotUri(Path.of(arguments[2], "snapshot").toString());
         options.setSnapshotIntervalSecs(30);
-        options.getRaftOptions().setSync(true);
         // With the default of 1 s, a leader steps down while the other systems start.
         options.setElectionTimeoutMs(3_000);
-        // The library's own factory makes the same server, but binds it to all addresses.
-        RpcServer server = new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(self.getIp(), self.getPort(), true));
-        RaftRpcServerFactory.addRaftRequestProcessors(server);
+        RpcServer server = server(self);
         Node node = new RaftGroupService(JraftGroup.NAME, self, options, server).start();
         server.registerProcessor(new RpcProcessor<Increment>() {
             @Override
@@ -57,5 +50,22 @@ public final class JraftMember {
             }
         });
         return node;
+    }
+
+    static NodeOptions options(JraftGroup group, StateMachine machine, Path directory) {
+        NodeOptions options = new NodeOptions();
+        options.setInitialConf(group.all());
+        options.setFsm(machine);
+        options.setLogUri(directory.resolve("log").toString());
+        options.setRaftMetaUri(directory.resolve("meta").toString());
+        options.getRaftOptions().setSync(true);
+        return options;
+    }
+
+    static RpcServer server(PeerId self) {
+        // The library's own factory makes the same server, but binds it to all addresses.
+        RpcServer server = new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(self.getIp(), self.getPort(), true));
+        RaftRpcServerFactory.addRaftRequestProcessors(server);
+        return server;
     }
 }

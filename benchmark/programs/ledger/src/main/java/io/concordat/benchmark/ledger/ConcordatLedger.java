@@ -6,8 +6,10 @@ import io.concordat.api.Node;
 import io.concordat.api.TypedGroup;
 import io.concordat.benchmark.load.EmbeddedLedger;
 import io.concordat.benchmark.load.LedgerLoad;
+import io.concordat.error.StartRefused;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /**
@@ -18,25 +20,33 @@ public final class ConcordatLedger implements EmbeddedLedger {
     private static final String GROUP = "ledger";
 
     private final Node node;
+    private final String group;
     private final TypedGroup<Ledger.Request, Long> ledger;
 
-    private ConcordatLedger(Node node) {
+    ConcordatLedger(Node node, String group) {
         this.node = node;
-        this.ledger = new TypedGroup<>(node.group(GROUP), Ledger.CODEC);
+        this.group = group;
+        this.ledger = new TypedGroup<>(node.group(group), Ledger.CODEC);
     }
 
     public static void main(String[] arguments) {
-        LedgerLoad.serve(() -> {
-            NodeBuilder member = Concordat.node(Path.of(arguments[0]));
-            if (arguments.length > 1) {
-                member = member.self(arguments[1]).peers(arguments[2]).secret(Path.of(arguments[3]));
-            }
-            return new ConcordatLedger(member.host(GROUP, Ledger::new).start());
-        });
+        LedgerLoad.serve(() -> new ConcordatLedger(start(arguments, List.of(GROUP)), GROUP));
+    }
+
+    /** Starts a member with a ledger in each of these groups. */
+    static Node start(String[] arguments, List<String> groups) throws StartRefused {
+        NodeBuilder member = Concordat.node(Path.of(arguments[0]));
+        if (arguments.length > 1) {
+            member = member.self(arguments[1]).peers(arguments[2]).secret(Path.of(arguments[3]));
+        }
+        for (String group : groups) {
+            member = member.host(group, Ledger::new);
+        }
+        return member.start();
     }
 
     @Override
-    public Future<Long> add(String account, long amount) {
+    public CompletableFuture<Long> add(String account, long amount) {
         return ledger.submit(new Ledger.Add(account, amount));
     }
 
@@ -53,6 +63,6 @@ public final class ConcordatLedger implements EmbeddedLedger {
 
     @Override
     public boolean leads() {
-        return List.of("leader", "primary").contains(node.status(GROUP).role());
+        return List.of("leader", "primary").contains(node.status(group).role());
     }
 }

@@ -38,8 +38,8 @@ public final class LedgerLoad implements Workload {
     }
 
     @Override
-    public boolean leads() {
-        return ledger.leads();
+    public long groupsLed() {
+        return ledger.leads() ? 1 : 0;
     }
 
     private static String anyAccount() {

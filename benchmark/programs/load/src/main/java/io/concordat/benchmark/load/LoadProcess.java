@@ -20,7 +20,7 @@ import org.HdrHistogram.Histogram;
  * line of its input: {@code OPERATION CONNECTIONS OUTSTANDING SETTLING-MILLIS MEASURED-MILLIS}. Of a turn it prints
  * three lines: {@code begun} and {@code measured NANOS} around the measured time, and {@code drained FAILED
  * LATENCIES}. The latencies are a histogram of microseconds in Base64. The line {@code leads} is answered with {@code
- * leads true} or {@code leads false}.
+ * leads NUMBER-OF-GROUPS}.
  */
 public final class LoadProcess {
     /** The system property with the number of connections that the largest turn needs. */
@@ -56,7 +56,7 @@ public final class LoadProcess {
             BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
             for (String line = orders.readLine(); line != null; line = orders.readLine()) {
                 if (line.equals("leads")) {
-                    answers.println("leads " + workload.leads());
+                    answers.println("leads " + workload.groupsLed());
                 } else {
                     String[] words = line.split(" ", -1);
                     int[] order = Arrays.stream(words)

@@ -10,8 +10,15 @@ public enum Operation {
     READ,
     /** A program reads an account at its own member, without a message. */
     LOCAL_READ,
+    /** A program adds to the ledger of a group that it leads, which is one of many. */
+    GROUP_WRITE,
     /** A thread acquires and releases a lock of its own. */
     LOCK,
     /** All threads acquire and release the same lock. */
-    CONTENDED_LOCK
+    CONTENDED_LOCK;
+
+    /** Whether the reply waits for a sync. */
+    public boolean writes() {
+        return this != READ && this != LOCAL_READ;
+    }
 }

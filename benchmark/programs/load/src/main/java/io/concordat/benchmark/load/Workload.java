@@ -4,8 +4,8 @@ package io.concordat.benchmark.load;
 interface Workload {
     ClosedLoop start(Operation operation, int connections, int outstanding);
 
-    /** Whether this process embeds the member that leads. */
-    default boolean leads() {
-        return false;
+    /** In how many groups this process embeds the member that leads. */
+    default long groupsLed() {
+        return 0;
     }
 }

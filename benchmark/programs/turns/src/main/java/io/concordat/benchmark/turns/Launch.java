@@ -1,5 +1,6 @@
 package io.concordat.benchmark.turns;
 
+import io.concordat.benchmark.load.GroupsLoad;
 import io.concordat.benchmark.load.LoadProcess;
 import io.concordat.benchmark.load.Loopback;
 import io.concordat.benchmark.load.SharedKey;
@@ -44,6 +45,7 @@ final class Launch {
     private final Children children = new Children();
     private final Path directory;
     private final int port;
+    private final Plan plan;
     private final Suite suite;
     private final int connections;
     private final List<Process> nodes = new ArrayList<>();
@@ -52,24 +54,41 @@ final class Launch {
         this.system = system;
         this.directory = Plan.path("data").resolve(system.option());
         this.port = port;
+        this.plan = plan;
         this.suite = plan.suite();
         this.connections = plan.connections();
     }
 
-    /** Returns when each connection, or each program that embeds a member, has had a reply. */
+    /** Returns when each connection, or each embedded group, has had a reply. */
     RunningSystem start() throws IOException, InterruptedException {
         try {
             requireFreePorts();
             Files.createDirectories(directory);
-            if (suite == Suite.EMBEDDED) {
+            if (suite.embeds()) {
                 ledgers();
-                return RunningSystem.whenReady(system, children, nodes, List.of());
+                RunningSystem running = RunningSystem.whenReady(system, children, nodes, List.of());
+                if (suite == Suite.GROUPS) {
+                    openSessions(running);
+                }
+                return running;
             }
             Process client = nodesAndClient();
             return RunningSystem.whenReady(system, children, nodes, List.of(client));
         } catch (IOException e) {
             children.kill();
             throw e;
+        }
+    }
+
+    /** A group's first command opens connections and a session. In cold JVMs, that may outlast its timeout. */
+    private void openSessions(RunningSystem running) throws IOException, InterruptedException {
+        for (Point point : plan.points()) {
+            long began = System.nanoTime();
+            while (Turn.of(running.turn(point, plan, () -> 0)).failed() > 0) {
+                if (System.nanoTime() - began > LONGEST_START.toNanos()) {
+                    throw new IOException("the first commands have failed; see the logs in " + directory);
+                }
+            }
         }
     }
 
@@ -100,12 +119,12 @@ final class Launch {
             case PBFT -> pbftLedgers();
             case JGROUPS -> {
                 for (int member = 0; member < 3; member++) {
-                    awaitReady(ledger(classPath("jgroups"), "jgroups.JgroupsLedger", member, place(member)), member);
+                    awaitReady(ledger(classPath("jgroups"), "jgroups.Jgroups", member, place(member)), member);
                 }
             }
             case JRAFT -> {
                 for (int member = 0; member < 3; member++) {
-                    ledger(classPath("jraft"), "jraft.JraftLedger", member, place(member));
+                    ledger(classPath("jraft"), "jraft.Jraft", member, place(member));
                 }
             }
             default -> throw new IOException(system.label + " has no embedded ledger");
@@ -131,7 +150,8 @@ final class Launch {
 
     /** Members that distrust each other cannot share a secret, so {@code concordat init} writes their directories. */
     private void pbftLedgers() throws IOException, InterruptedException {
-        Path cluster = init("program", "--protocol=pbft", "--nodes=4", "--group=ledger");
+        String groups = suite == Suite.GROUPS ? String.join(",", GroupsLoad.GROUPS) : "ledger";
+        Path cluster = init("program", "--protocol=pbft", "--nodes=4", "--group=" + groups);
         for (int member = 1; member <= 4; member++) {
             concordatLedger(
                     "library", member, List.of(cluster.resolve("node-" + member).toString()));
@@ -142,12 +162,13 @@ final class Launch {
     private void concordatLedger(String library, int member, List<String> arguments) throws IOException {
         ledger(
                 Plan.text(library) + File.pathSeparator + classPath("ledger"),
-                "ledger.ConcordatLedger",
+                "ledger.Concordat",
                 member,
                 arguments);
     }
 
-    private Process ledger(String classPath, String main, int member, List<String> arguments) throws IOException {
+    private Process ledger(String classPath, String prefix, int member, List<String> arguments) throws IOException {
+        String main = prefix + (suite == Suite.GROUPS ? "Groups" : "Ledger");
         // No tuning, only a limit: by default, each of the many JVMs may take a quarter of the machine's memory.
         ProcessBuilder builder = command(java(List.of("-Xmx1g"), classPath, main), arguments);
         Process program = children.start(builder.redirectError(log("node-" + member)));
@@ -286,7 +307,7 @@ final class Launch {
             words.addAll(HESSIAN);
             words.addAll(BOLT);
         }
-        if (suite != Suite.EMBEDDED) {
+        if (!suite.embeds()) {
             words.add("-Dio.netty.jfr.enabled=false");
         }
         words.addAll(List.of(

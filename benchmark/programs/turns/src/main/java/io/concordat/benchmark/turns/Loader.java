@@ -35,8 +35,8 @@ final class Loader {
                 "a process that loads " + system.label + " has ended; see the logs in " + system.option());
     }
 
-    boolean leads() throws IOException {
+    int groupsLed() throws IOException {
         order("leads");
-        return Boolean.parseBoolean(await("leads").get(0));
+        return Integer.parseInt(await("leads").get(0));
     }
 }

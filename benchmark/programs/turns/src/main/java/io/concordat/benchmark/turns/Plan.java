@@ -20,11 +20,9 @@ record Plan(
         List<Point> points,
         int warmUps,
         int passes,
+        int syncDelayMillis,
         Duration measured,
         Duration limit) {
-    /** Before the measured time of a turn, so that queues are full and sleeping groups are awake. */
-    static final Duration SETTLING = Duration.ofMillis(200);
-
     private static final Duration UNLIMITED = Duration.ofDays(365);
 
     static Plan ofProperties() {
@@ -35,6 +33,7 @@ record Plan(
                 pointsOf(suite),
                 number("warm-ups"),
                 number("passes"),
+                number("sync-delay"),
                 Duration.ofMillis(Math.round(1_000 * Double.parseDouble(text("seconds")))),
                 text("limit").isEmpty() ? UNLIMITED : Duration.ofSeconds(number("limit")));
     }
@@ -51,6 +50,11 @@ record Plan(
                         new Point(Operation.READ, Point.ALL_MEMBERS, 48),
                         new Point(Operation.LOCAL_READ, Point.THE_LEADER, 1),
                         new Point(Operation.LOCAL_READ, Point.ALL_MEMBERS, 48));
+            case GROUPS ->
+                List.of(
+                        new Point(Operation.GROUP_WRITE, 1, 100),
+                        new Point(Operation.GROUP_WRITE, 10, 100),
+                        new Point(Operation.GROUP_WRITE, 100, 100));
             case LOCKS ->
                 List.of(
                         new Point(Operation.LOCK, 1, 1),
@@ -69,6 +73,19 @@ record Plan(
             points.add(new Point(Operation.COMMAND, number("clients"), number("clients")));
         }
         return points;
+    }
+
+    /** The points that are measured again with slower syncs; none without a delay. */
+    List<Point> delayedPoints() {
+        return points.stream()
+                .filter(point -> syncDelayMillis > 0 && point.operation().writes())
+                .map(point -> point.withSyncDelay(syncDelayMillis))
+                .toList();
+    }
+
+    /** Before the measured time of a turn, so that queues are full and sleeping groups are awake. */
+    Duration settling() {
+        return Duration.ofMillis(suite == Suite.GROUPS ? 500 : 200);
     }
 
     int connections() {

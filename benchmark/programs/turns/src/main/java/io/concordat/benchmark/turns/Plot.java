@@ -14,6 +14,7 @@ final class Plot {
     private static final int MARGIN = 16;
     private static final int NAMES = 215;
     private static final int COLUMN = 200;
+    private static final int LETTER = 7;
     private static final int LONGEST_BAR = 92;
     private static final int ROW = 16;
     private static final int NARROWEST = 860;
@@ -21,6 +22,7 @@ final class Plot {
     private final Results results;
     private final String reference;
     private final List<String> systems;
+    private final int columnWidth;
     private final StringBuilder shapes = new StringBuilder();
     private int y;
 
@@ -28,6 +30,9 @@ final class Plot {
         this.results = results;
         this.reference = reference;
         this.systems = results.systems();
+        this.columnWidth = results.points().stream()
+                .mapToInt(point -> LETTER * point.label().length())
+                .reduce(COLUMN, Math::max);
     }
 
     String svg() {
@@ -107,8 +112,8 @@ final class Plot {
         }
     }
 
-    private static int left(int column) {
-        return MARGIN + NAMES + column * COLUMN;
+    private int left(int column) {
+        return MARGIN + NAMES + column * columnWidth;
     }
 
     /** Distinct also for readers with a colour deficiency. */

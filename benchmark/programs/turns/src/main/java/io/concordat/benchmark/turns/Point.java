@@ -5,18 +5,34 @@ import java.util.Locale;
 
 /**
  * One load: {@code outstanding} operations in all, spread over the connections. An embedded ledger has no connections:
- * its load comes from {@link #THE_LEADER} or from {@link #ALL_MEMBERS}.
+ * its load comes from {@link #THE_LEADER} or from {@link #ALL_MEMBERS}. In the suite with many groups, each busy
+ * group counts as a connection.
+ *
+ * @param syncDelayMillis how much longer each sync takes meanwhile
  */
-record Point(Operation operation, int connections, int outstanding) {
+record Point(Operation operation, int connections, int outstanding, int syncDelayMillis) {
     static final int THE_LEADER = 1;
     static final int ALL_MEMBERS = 0;
 
+    Point(Operation operation, int connections, int outstanding) {
+        this(operation, connections, outstanding, 0);
+    }
+
+    Point withSyncDelay(int millis) {
+        return new Point(operation, connections, outstanding, millis);
+    }
+
     String label() {
+        return syncDelayMillis == 0 ? load() : load() + ", sync +" + syncDelayMillis + " ms";
+    }
+
+    private String load() {
         return switch (operation) {
             case COMMAND -> connections == 1 ? number() + " outstanding" : connections + " clients";
             case WRITE -> count(connections == ALL_MEMBERS ? "writing thread" : "write");
             case READ -> count(connections == ALL_MEMBERS ? "reading thread" : "read");
             case LOCAL_READ -> count(connections == ALL_MEMBERS ? "locally reading thread" : "local read");
+            case GROUP_WRITE -> connections + (connections == 1 ? " busy group" : " busy groups");
             case LOCK -> connections == 1 ? count("thread") + " of one client" : connections + " clients";
             case CONTENDED_LOCK -> connections + " clients, one lock";
         };

@@ -45,6 +45,9 @@ public final class Report {
         line(results.machine() + ".");
         line("Medians of " + results.passes() + " passes, after " + results.warmUps() + " to warm up. A ratio compares"
                 + " the rate with that of " + reference + " in the same pass.");
+        if (results.delayedPasses() > 0) {
+            line("The loads with slower syncs were measured afterwards, in " + results.delayedPasses() + " passes.");
+        }
         line("During a turn, the other systems took " + number(results.median(Turn::othersPercent), 0)
                 + " % of the cores.");
         results.droppedOut().forEach((system, reason) -> line(system + " has dropped out: " + reason + "."));
@@ -76,7 +79,7 @@ public final class Report {
                 compared ? number(ratios[0], 2) + " to " + number(ratios[ratios.length - 1], 2) : "",
                 number(results.median(system, point, Turn::p99Micros) / 1_000, 1),
                 number(results.median(system, point, Turn::nodesMicros), 1),
-                results.suite() == Suite.EMBEDDED ? "" : number(results.median(system, point, Turn::clientMicros), 1));
+                results.suite().embeds() ? "" : number(results.median(system, point, Turn::clientMicros), 1));
     }
 
     private void cells(String... cells) {

@@ -90,7 +90,11 @@ final class Results {
     }
 
     int passes() {
-        return passesIn(turns);
+        return passesIn(turns.stream().filter(turn -> turn.point().syncDelayMillis() == 0).toList());
+    }
+
+    int delayedPasses() {
+        return passesIn(turns.stream().filter(turn -> turn.point().syncDelayMillis() > 0).toList());
     }
 
     int warmUps() {

@@ -3,12 +3,14 @@ package io.concordat.benchmark.turns;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.concordat.benchmark.load.Connection;
+import io.concordat.benchmark.load.GroupsLoad;
 import io.concordat.benchmark.load.Operation;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +20,7 @@ import org.HdrHistogram.Histogram;
 
 /** The nodes of one system, and its client process. Without a client, the nodes are programs that load themselves. */
 final class RunningSystem {
-    private static final Duration LONGEST_ELECTION = Duration.ofSeconds(30);
+    private static final Duration LONGEST_ELECTION = Duration.ofMinutes(2);
 
     final Contender system;
 
@@ -55,14 +57,21 @@ final class RunningSystem {
      *
      * @param othersCpu the nanoseconds of CPU that the other systems have used so far
      */
-    ObjectNode turn(Point point, Duration measured, LongSupplier othersCpu) throws IOException, InterruptedException {
-        List<Loader> active =
-                clients.isEmpty() && point.connections() == Point.THE_LEADER ? List.of(leader()) : loaders;
+    ObjectNode turn(Point point, Plan plan, LongSupplier othersCpu) throws IOException, InterruptedException {
+        List<Loader> active = loaders;
+        int outstanding = point.outstanding();
+        if (plan.suite() == Suite.GROUPS) {
+            active = leaders(GroupsLoad.GROUPS.size());
+        } else if (plan.suite() == Suite.EMBEDDED && point.connections() == Point.THE_LEADER) {
+            active = leaders(1);
+        } else {
+            outstanding /= loaders.size();
+        }
         long others = -othersCpu.getAsLong();
         long began = System.nanoTime();
         for (Loader loader : active) {
-            loader.order(point.operation() + " " + point.connections() + " " + point.outstanding() / active.size() + " "
-                    + Plan.SETTLING.toMillis() + " " + measured.toMillis());
+            loader.order(point.operation() + " " + point.connections() + " " + outstanding + " "
+                    + plan.settling().toMillis() + " " + plan.measured().toMillis());
         }
         for (Loader loader : active) {
             loader.await("begun");
@@ -89,6 +98,10 @@ final class RunningSystem {
         if (!nodes.stream().allMatch(Process::isAlive)) {
             throw new IOException("a node of " + system.label + " has ended");
         }
+        if (micros.getTotalCount() > 0 && micros.getValueAtPercentile(50) < 1_000L * point.syncDelayMillis()) {
+            throw new IOException(system.label + " answers in less than the delay, so its syncs are not delayed;"
+                    + " measure it without --sync-delay");
+        }
         double commands = Math.max(1, micros.getTotalCount());
         return line(point, micros, seconds)
                 .put("failed", failed)
@@ -106,6 +119,7 @@ final class RunningSystem {
                 .put("operation", point.operation().name())
                 .put("sessions", point.connections())
                 .put("outstanding", point.outstanding())
+                .put("syncDelayMillis", point.syncDelayMillis())
                 .put("payloadBytes", point.operation() == Operation.COMMAND ? Connection.PAYLOAD_BYTES : 0)
                 .put("seconds", seconds)
                 .put("completed", micros.getTotalCount())
@@ -118,17 +132,25 @@ final class RunningSystem {
         return line;
     }
 
-    private Loader leader() throws IOException, InterruptedException {
+    /** Waits until all groups have a leader, and returns the programs that lead any. */
+    private List<Loader> leaders(int groups) throws IOException, InterruptedException {
         long began = System.nanoTime();
         while (System.nanoTime() - began < LONGEST_ELECTION.toNanos()) {
+            List<Loader> leaders = new ArrayList<>();
+            int led = 0;
             for (Loader member : loaders) {
-                if (member.leads()) {
-                    return member;
+                int own = member.groupsLed();
+                if (own > 0) {
+                    leaders.add(member);
+                    led += own;
                 }
+            }
+            if (led == groups) {
+                return leaders;
             }
             TimeUnit.MILLISECONDS.sleep(100);
         }
-        throw new IOException(system.label + " has no leader");
+        throw new IOException("a group of " + system.label + " has no leader");
     }
 
     /** Of the nodes and the client together. */

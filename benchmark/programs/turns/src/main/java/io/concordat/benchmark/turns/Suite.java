@@ -6,12 +6,18 @@ import java.util.Locale;
 enum Suite {
     REMOTE("Synced commands of 256 bytes"),
     EMBEDDED("A ledger, embedded in the programs that use it"),
+    GROUPS("100 commands under way in programs that host 100 groups"),
     LOCKS("Acquiring and releasing a lock");
 
     final String title;
 
     Suite(String title) {
         this.title = title;
+    }
+
+    /** Whether the nodes are programs that load themselves, without a client. */
+    boolean embeds() {
+        return this == EMBEDDED || this == GROUPS;
     }
 
     static Suite ofOption(String option) {

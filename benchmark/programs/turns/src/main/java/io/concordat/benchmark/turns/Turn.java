@@ -25,7 +25,8 @@ record Turn(
                 new Point(
                         Operation.valueOf(json.path("operation").asText(Operation.COMMAND.name())),
                         json.required("sessions").asInt(),
-                        json.required("outstanding").asInt()),
+                        json.required("outstanding").asInt(),
+                        json.path("syncDelayMillis").asInt()),
                 json.required("opsPerSecond").asDouble(),
                 json.required("latencyMicros").required("p99").asDouble(),
                 json.path("serverCpuMicrosPerOp").asDouble(Double.NaN),

@@ -32,7 +32,7 @@ public final class Turns {
     /** A system still compiles and flushes after its turn, so no system may always follow the same one. */
     private final Random order = new Random(1);
 
-    private long lastPassNanos;
+    private long nanosPerPoint;
     private boolean flawed;
 
     private Turns(Plan plan, Writer results) {
@@ -72,28 +72,52 @@ public final class Turns {
         plan.systems().forEach(system -> first.withArray("systems").add(system.label));
         write(first);
         start();
-        // If the time does not suffice, warming up and measuring share it as planned.
-        long left = deadline - System.nanoTime();
-        long warmUntil = deadline - left / (plan.warmUps() + plan.passes()) * plan.passes();
-        for (int pass = 1; pass <= plan.warmUps() && System.nanoTime() + lastPassNanos / 2 < warmUntil; pass++) {
-            pass(pass, true);
+        List<Point> points = plan.points();
+        List<Point> delayed = plan.delayedPoints();
+        int allPoints = points.size() + delayed.size();
+        // If the time does not suffice, the warm-up is cut first, but it keeps half of the time.
+        long half = nanosLeft() / 2;
+        for (int pass = 1; pass <= plan.warmUps(); pass++) {
+            if (!fits(points, Math.min(half, nanosFor(plan.passes() * allPoints)))) {
+                break;
+            }
+            pass("warm-up " + pass, points, true);
         }
-        for (int pass = 1; pass <= plan.passes() && (pass == 1 || anotherPassFits()); pass++) {
-            pass(pass, false);
+        measure("pass ", points, nanosLeft() / allPoints * delayed.size());
+        if (!delayed.isEmpty()) {
+            Files.createFile(Plan.path("delay-switch"));
+            measure("with slower syncs, pass ", delayed, 0);
         }
         for (RunningSystem running : systems) {
             write(line().put("system", running.system.label).put("residentKiB", running.residentKib()));
         }
     }
 
-    private boolean anotherPassFits() {
-        return System.nanoTime() + lastPassNanos + lastPassNanos / 8 < deadline;
+    private void measure(String title, List<Point> points, long reservedNanos)
+            throws IOException, InterruptedException {
+        for (int pass = 1; pass <= plan.passes() && (pass == 1 || fits(points, reservedNanos)); pass++) {
+            pass(title + pass, points, false);
+        }
+    }
+
+    /** Whether another pass leaves the time that is reserved for later ones. */
+    private boolean fits(List<Point> points, long reservedNanos) {
+        return nanosFor(points.size()) + reservedNanos < nanosLeft();
+    }
+
+    /** An estimate from the last pass, with a margin. */
+    private long nanosFor(int points) {
+        return points * (nanosPerPoint + nanosPerPoint / 4);
+    }
+
+    private long nanosLeft() {
+        return deadline - System.nanoTime();
     }
 
     private void start() throws IOException, InterruptedException {
-        // A start also waits for an election, so there are more threads than cores.
-        ExecutorService starting =
-                Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors() + 1);
+        // A start also waits for an election, so there are more threads than cores. But many groups need all cores.
+        ExecutorService starting = Executors.newFixedThreadPool(
+                plan.suite() == Suite.GROUPS ? 1 : Runtime.getRuntime().availableProcessors() + 1);
         Map<Contender, Future<RunningSystem>> launches = new LinkedHashMap<>();
         int port = Plan.number("base-port");
         for (Contender system : plan.systems()) {
@@ -110,10 +134,10 @@ public final class Turns {
         }
     }
 
-    private void pass(int number, boolean warmUp) throws IOException, InterruptedException {
-        System.err.println("benchmark: " + (warmUp ? "warm-up " : "pass ") + number);
+    private void pass(String title, List<Point> points, boolean warmUp) throws IOException, InterruptedException {
+        System.err.println("benchmark: " + title);
         long began = System.nanoTime();
-        for (Point point : plan.points()) {
+        for (Point point : points) {
             List<RunningSystem> shuffled = new ArrayList<>(systems);
             shuffled.removeIf(running -> !running.system.isMeasuredAt(point));
             Collections.shuffle(shuffled, order);
@@ -121,13 +145,13 @@ public final class Turns {
                 turn(running, point, warmUp);
             }
         }
-        lastPassNanos = System.nanoTime() - began;
+        nanosPerPoint = (System.nanoTime() - began) / points.size();
     }
 
     private void turn(RunningSystem running, Point point, boolean warmUp) throws IOException, InterruptedException {
         ObjectNode result;
         try {
-            result = running.turn(point, plan.measured(), () -> cpuOfAllBut(running));
+            result = running.turn(point, plan, () -> cpuOfAllBut(running));
         } catch (IOException e) {
             systems.remove(running);
             running.kill();
