@@ -74,6 +74,7 @@ public final class SessionCore {
     final SessionControl control;
     private final List<SentBundle> inFlight = new ArrayList<>();
     private final SessionPace pace;
+    private final TimeoutCause cause;
     /** Timed out, but an answer may still arrive. */
     private final List<SentBundle> overdue = new ArrayList<>();
 
@@ -91,8 +92,6 @@ public final class SessionCore {
     private int failures;
     private @Nullable Long missingSince;
 
-    /** The last request to retry later, unless something has succeeded since. */
-    private Answer.@Nullable Failure lastRefusal;
     /** Whether the session must register at a new leader at once, to receive its events. */
     volatile boolean awaitsEvents;
     /** Another client may take the session over, so it outlives this one. */
@@ -118,6 +117,7 @@ public final class SessionCore {
         this.pace = new SessionPace(context);
         this.wakeUp = new WakeUp(context.loop, context.clock, this::tick);
         this.control = new SessionControl(context, terms.timeToLive(), terms.openBy());
+        this.cause = new TimeoutCause(context, control, this::isOverloaded);
     }
 
     public Bytes id() {
@@ -246,7 +246,7 @@ public final class SessionCore {
         long until = context.deadline(timeout) + context.setup.timeouts().attempt();
         context.loop.execute(() -> control.keepOpeningUntil(until));
         Loop.Timer timer = context.loop.schedule(Durations.nanos(timeout), () -> {
-            Outcome.Refused why = refusal(ErrorCode.NO_QUORUM, "no answer in time");
+            Outcome.Refused why = cause.refusal(ErrorCode.NO_QUORUM, "no answer in time");
             context.deliver(() ->
                     open.completeExceptionally(new ClientException(ErrorCode.valueOf(why.code()), why.message())));
         });
@@ -616,7 +616,7 @@ public final class SessionCore {
     /** {@code newest}: whether this answers the newest request. */
     private void succeeded(GroupConnection from, boolean newest) {
         failures = 0;
-        lastRefusal = null;
+        cause.succeeded();
         if (router.routing().showsWhoServes(newest)) {
             router.finder.leads(from.node());
         }
@@ -628,7 +628,7 @@ public final class SessionCore {
         if (failure.isFinal()) {
             end(new Outcome.Refused(code.name(), failure.text()));
         } else if (failure.isBusy()) {
-            lastRefusal = failure;
+            cause.refused(failure);
             pace.busy(failures, failure.retryAfterMillis());
         } else if (code == ErrorCode.GAP) {
             pace.gap(failures);
@@ -735,7 +735,7 @@ public final class SessionCore {
             // All its commands have expired. One that is submitted just now continues in a new session.
             end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session was not opened in time"));
         } else {
-            end(refusal(late, "no answer in time"));
+            end(cause.refusal(late, "no answer in time"));
         }
     }
 
@@ -748,38 +748,14 @@ public final class SessionCore {
                 ? new Outcome.Refused(
                         ErrorCode.BUSY.name(),
                         "this client has too many bytes in flight; wait for earlier commands to complete")
-                : refusal(ErrorCode.NO_QUORUM, "no leader accepted the command in time");
-        Answer.Failure busy = lastRefusal;
-        String unknown =
-                "TIMEOUT: no answer in time" + (busy == null ? "" : " after " + busy.code() + ": " + busy.text());
-        delivery.deliver(window.expire(now, refused, new Outcome.Unknown(context.errors.explain(unknown))));
+                : cause.refusal(ErrorCode.NO_QUORUM, "no leader accepted the command in time");
+        delivery.deliver(window.expire(now, refused, cause.unknown()));
     }
 
     /** Whether the group works, and requests wait for other work. */
     private boolean isOverloaded() {
         boolean answers = pace.lastingNanos() > 0 && !inFlight.isEmpty() && !router.rollCall.isSilent();
         return answers || pace.awaitsTurn() || router.rollCall.findsBacklog();
-    }
-
-    /** Why the time has run out: a limit if a node has named one, else the given reason. */
-    private Outcome.Refused refusal(ErrorCode otherwise, String message) {
-        Answer.Failure busy = lastRefusal;
-        if (busy == null && isOverloaded()) {
-            return CommandWindow.OVERLOADED;
-        }
-        if (busy == null) {
-            return context.errors.busy()
-                    ? new Outcome.Refused(ErrorCode.BUSY.name(), context.errors.explain("the connection was refused"))
-                    : new Outcome.Refused(otherwise.name(), context.errors.explain(message));
-        }
-        String why = busy.error() == ErrorCode.SESSION_LIMIT ? "too many sessions (SESSION_LIMIT)" : busy.text();
-        if (busy.error() != ErrorCode.NO_SPACE && !control.state().isRegistered()) {
-            Limits limits = context.setup.limits();
-            why = "no session was opened (limits.sessions is " + limits.sessions() + ", limits.sessions-per-client is "
-                    + limits.sessionsPerClient() + "): " + why;
-        }
-        ErrorCode code = busy.error() == ErrorCode.NO_SPACE ? ErrorCode.NO_SPACE : ErrorCode.BUSY;
-        return new Outcome.Refused(code.name(), context.errors.explain(why));
     }
 
     private void rearm() {
