@@ -12,6 +12,14 @@ public interface QuotaRules {
         return state.bytes();
     }
 
+    /**
+     * How many ended sessions a state with this limit stores at most. They count against the limit and no client can
+     * delete them, so they get a tenth of it.
+     */
+    default long mostEndedSessions(long limitBytes) {
+        return Math.max(1_024, limitBytes / 1_024);
+    }
+
     /** The use of each client key is stored under this prefix, which so also tells how the use was counted. */
     default Bytes usePrefix() {
         return Bytes.wrap(new byte[] {0, 'v'});

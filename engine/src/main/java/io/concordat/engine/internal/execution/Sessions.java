@@ -42,7 +42,7 @@ public final class Sessions {
         this.state = state;
         this.limits = limits;
         this.quota = quota;
-        this.ended = new EndedSessions(state, limits.sessions());
+        this.ended = new EndedSessions(state, (int) Math.min(limits.sessions(), quota.mostEndedSessions()));
         StateKeys.each(state, StateKeys.SESSIONS, (key, value) -> {
             Bytes id = key.raw(StateKeys.ID_LENGTH);
             key.end();
@@ -323,7 +323,7 @@ public final class Sessions {
     }
 
     /**
-     * The sessions that ended last, as many as may live at once. A late copy of an OPEN must not bring a session back
+     * The sessions that ended last, as many as the limits allow. A late copy of an OPEN must not bring a session back
      * to number 1: late copies of its commands would then run a second time. For sessions that are no longer stored
      * here, the log index that their OPENs named is refused. Executed ENDs are stored in the same way.
      */

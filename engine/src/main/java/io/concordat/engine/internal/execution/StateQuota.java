@@ -114,6 +114,10 @@ final class StateQuota {
         return new CommandRefused(ErrorCode.STATE_FULL, bounds.rules().refusal(group, reached));
     }
 
+    long mostEndedSessions() {
+        return bounds.rules().mostEndedSessions(bounds.total());
+    }
+
     StateUse ofGroup() {
         return new StateUse(size(), bounds.ofGroup());
     }

@@ -22,6 +22,11 @@ public enum FlatQuota implements QuotaRules {
     }
 
     @Override
+    public long mostEndedSessions(long limitBytes) {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
     public Bytes usePrefix() {
         return Bytes.wrap(new byte[] {0, 'u'});
     }

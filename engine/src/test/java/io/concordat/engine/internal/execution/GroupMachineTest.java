@@ -212,6 +212,31 @@ class GroupMachineTest {
         assertThat(small.run(4, a.open(TTL))).isEqualTo("SESSION_STALE");
     }
 
+    @Test
+    void endedSessionsFillASmallStateOnlyBeforeRevisionSix() {
+        assertThat(bytesAfterManySessions(5)).isGreaterThan(1 << 20);
+        assertThat(bytesAfterManySessions(6)).isLessThan((1 << 20) / 10);
+    }
+
+    private static long bytesAfterManySessions(int revision) {
+        TestGroup entries = new TestGroup();
+        Settings settings = EpochSettings.encode(
+                EpochStart.PLAIN.withRevision(revision), Settings.of(Map.of("limits.state-bytes", "1MiB")));
+        GroupMachine machine = GroupMachine.continuing(
+                entries.machine.freeze(),
+                TestGroup.CONTEXT,
+                Limits.DEFAULTS,
+                settings,
+                new MachineSource(Journal::new));
+        for (int i = 0; i < 6_000; i++) {
+            TestClient client = new TestClient(TestGroup.CONTEXT, "a", machine.appliedIndex());
+            assertThat(machine.apply(entries.entry(1, client.open(TTL), client.close()))
+                            .results())
+                    .allMatch(result -> result.error() == null);
+        }
+        return machine.useOfGroup().bytes();
+    }
+
     /** A Byzantine replica has every signed bundle in its log and can propose it again. */
     @Test
     void F07_commandsOfAForgottenSessionDoNotRunAgain() {
