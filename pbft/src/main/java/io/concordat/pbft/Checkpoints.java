@@ -27,6 +27,10 @@ final class Checkpoints {
     /** Proofs wait until the snapshot of their index is written, which may take minutes. */
     private static final int MAX_PROVED = 4_096;
 
+    private static final int MIN_PROVED = 16;
+    /** A proof of four members takes about a seventh of this. */
+    private static final int CACHE_BYTES_PER_PROOF = 8 << 10;
+
     private final PbftCore core;
     private final SlotExecution execution;
     private final SortedMap<Integer, TreeMap<Long, Checkpoint>> received = new TreeMap<>();
@@ -34,6 +38,9 @@ final class Checkpoints {
     private final TreeMap<Long, CheckpointCertificate> proved = new TreeMap<>();
     private @Nullable CheckpointCertificate stable;
     private long disprovedIndex;
+    private long trimmedIndex;
+    /** Twice the checkpoints that passed during the slowest snapshot that has lost its proof. */
+    private long proofsForASnapshot;
     /** The newest proof, if this replica has not compared it with its own state yet. */
     private @Nullable CheckpointCertificate ahead;
 
@@ -162,6 +169,22 @@ final class Checkpoints {
         return proved.get(index);
     }
 
+    /** Drops proofs of passed checkpoints beyond the group's part of the heap. */
+    void trimProofs() {
+        long most = Math.max(Math.max(MIN_PROVED, proofsForASnapshot), core.cacheBytes / CACHE_BYTES_PER_PROOF);
+        while (proved.size() > most && proved.firstKey() < stableIndex()) {
+            trimmedIndex = Math.max(trimmedIndex, proved.pollFirstEntry().getKey());
+        }
+    }
+
+    /** If this snapshot has outlasted its proof, the next one must not, or the log would never be shortened. */
+    void snapshotWritten(long index) {
+        if (index <= trimmedIndex) {
+            long passed = (highestProved() - index) / core.config.checkpointEvery();
+            proofsForASnapshot = Math.max(proofsForASnapshot, 2 * passed);
+        }
+    }
+
     /** A snapshot at {@code index} is marked, so earlier proofs are no longer needed. */
     void dropProofs(long index) {
         proved.headMap(index, true).clear();
@@ -237,6 +260,7 @@ final class Checkpoints {
         core.slots.raise(next.index());
         core.guard.close(next.index());
         execution.dropChains(next.index());
+        trimProofs();
         ownRoots.headMap(next.index(), true).clear();
         received.values().forEach(m -> m.headMap(next.index(), true).clear());
     }

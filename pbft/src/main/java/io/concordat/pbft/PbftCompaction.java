@@ -67,6 +67,7 @@ final class PbftCompaction {
     void ready(SnapshotMark mark) {
         if (mark.index() > markedIndex() && (waiting == null || waiting.index() < mark.index())) {
             waiting = mark;
+            checkpoints.snapshotWritten(mark.index());
         }
     }
 

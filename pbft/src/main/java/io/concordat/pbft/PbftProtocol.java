@@ -325,6 +325,8 @@ public final class PbftProtocol implements Protocol, ResizableCache {
     public void resizeCache(int bytes) {
         core.cacheBytes = bytes;
         execution.trimBatches();
+        core.decided.trim(bytes);
+        checkpoints.trimProofs();
     }
 
     @Override

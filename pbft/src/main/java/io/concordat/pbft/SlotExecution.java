@@ -226,6 +226,7 @@ final class SlotExecution {
     void applied(long index) {
         applied = Math.max(applied, index);
         core.decided.applied(index);
+        core.decided.trim(core.cacheBytes);
         while (!backlog.isEmpty() && backlog.firstKey() <= applied) {
             backlogBytes -= backlog.pollFirstEntry().getValue();
         }

@@ -50,6 +50,37 @@ class ResourceBoundsTest {
     }
 
     @Test
+    void aGroupAmongManyKeepsFewProofsUntilASlowSnapshotNeedsMore() {
+        TestMember backup = group.member(2);
+        backup.protocol.resizeCache(64 << 10);
+        backup.snapshotEvery = 4 * 64;
+        backup.slotsPerSnapshot = 18 * 64;
+
+        group.requests(23 * 64);
+        assertThat(backup.marked()).isZero();
+
+        group.requests(4 * 64);
+        assertThat(backup.marked()).isEqualTo(8 * 64);
+    }
+
+    @Test
+    void aGroupAmongManyForgetsOldBundlesOnceTheyAreExecuted() {
+        group.requests(100);
+        List<Batch> batches = group.member(1).applied;
+        Bundle first = batches.get(1).bundles().get(0);
+        DecidedBundles decided = new DecidedBundles();
+        batches.forEach(batch -> decided.add(batch, 0));
+
+        decided.trim(64 << 10);
+        assertThat(decided.awaitsExecution(first)).isTrue();
+
+        decided.applied(batches.size());
+        decided.trim(64 << 10);
+        assertThat(decided.inOrAfterSlot(first, 1)).isFalse();
+        assertThat(decided.inOrAfterSlot(batches.get(90).bundles().get(0), 1)).isTrue();
+    }
+
+    @Test
     void anOldBatchOfTheWindowIsServedFromTheLog() {
         smallHeap();
         proposeLarge(6);

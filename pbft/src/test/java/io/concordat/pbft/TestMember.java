@@ -65,6 +65,9 @@ final class TestMember {
     boolean skipsLoggedBodies;
 
     final TestSnapshots snapshots = new TestSnapshots();
+    /** So many slots are executed while a snapshot is written. */
+    int slotsPerSnapshot;
+
     final List<Effect.InstallSnapshot> installs = new ArrayList<>();
     final List<Effect> others = new ArrayList<>();
     final List<LogWrite> writes = new ArrayList<>();
@@ -72,6 +75,8 @@ final class TestMember {
     private final TreeMap<Long, RecordOp.Put> ownRecords = new TreeMap<>();
     /** By index; what was executed may not be on disk yet. */
     private final TreeMap<Long, Hash> executed = new TreeMap<>();
+
+    private final TreeMap<Long, SnapshotMark> beingWritten = new TreeMap<>();
 
     private final TreeMap<Long, RecordOp.Put> bodies = new TreeMap<>();
     private final TreeMap<Long, RecordOp.Put> certificates = new TreeMap<>();
@@ -244,7 +249,11 @@ final class TestMember {
         if (due || entry.index() == wishedAt) {
             LogTail at = new LogTail(0, entry.index(), entry.hash());
             SnapshotMark mark = snapshots.take(at, applied, group.members);
-            group.later(() -> step(new Event.SnapshotReady(mark)));
+            beingWritten.put(entry.index() + slotsPerSnapshot, mark);
+        }
+        SnapshotMark written = beingWritten.remove(entry.index());
+        if (written != null) {
+            group.later(() -> step(new Event.SnapshotReady(written)));
         }
     }
 

@@ -23,7 +23,7 @@ final class CommandReplies {
     private final Supplier<Effect.RoleChanged> role;
     private final ExecutedRuns runs;
     private final boolean givesReceipts;
-    private final ExecutedNumbers numbers = new ExecutedNumbers();
+    private final ExecutedNumbers numbers;
     private final boolean everyMember;
     private final int mostBytes;
 
@@ -33,6 +33,7 @@ final class CommandReplies {
         this.standing = context.parts().standing;
         this.role = role;
         this.runs = context.parts().runs;
+        this.numbers = new ExecutedNumbers(context.parts().node.shared().recent);
         this.givesReceipts = context.setup().protocol().proofs().certifies();
         this.everyMember = context.everyMember();
         this.mostBytes = context.mostReplyBytes();

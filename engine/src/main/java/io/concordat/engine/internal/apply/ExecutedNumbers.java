@@ -2,9 +2,8 @@ package io.concordat.engine.internal.apply;
 
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.context.RecentEntries;
 import io.concordat.engine.internal.execution.BundleResult;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * How far the most recently used sessions have come, so that only late copies of commands are taken to the applying
@@ -12,22 +11,23 @@ import java.util.Map;
  * Thread-safe.
  */
 final class ExecutedNumbers {
-    private static final int SESSIONS = 4_096;
+    private final RecentEntries.Table<Bytes, Long> next;
 
-    private final Map<Bytes, Long> next = new LinkedHashMap<>(16, 0.75f, true);
+    ExecutedNumbers(RecentEntries ofNode) {
+        this.next = ofNode.newTable();
+    }
 
-    synchronized void executed(BundleResult result) {
+    /** On the applying loop. */
+    void executed(BundleResult result) {
         if (result.kind() != Bundle.Kind.COMMANDS || result.error() != null) {
             return;
         }
         // Compact: a slice would keep the whole frame in memory.
-        next.merge(result.session().compact(), result.firstNumber() + result.count(), Math::max);
-        if (next.size() > SESSIONS) {
-            next.remove(next.keySet().iterator().next());
-        }
+        Bytes session = result.session().compact();
+        next.put(session, Math.max(next.getOrDefault(session, 0L), result.firstNumber() + result.count()));
     }
 
-    synchronized boolean cover(Bundle bundle) {
+    boolean cover(Bundle bundle) {
         return bundle.kind() == Bundle.Kind.COMMANDS
                 && bundle.firstNumber() <= next.getOrDefault(bundle.session(), 0L) - bundle.count();
     }

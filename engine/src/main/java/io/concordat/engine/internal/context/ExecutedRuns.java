@@ -3,10 +3,6 @@ package io.concordat.engine.internal.context;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.execution.BundleResult;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,15 +14,18 @@ import org.jspecify.annotations.Nullable;
  * the same checksum. Confined to the applying loop.
  */
 public final class ExecutedRuns {
-    /** Bundles for whose commands receipts are given. */
-    private static final int MOST = 4_096;
-
-    private final Deque<Run> runs = new ArrayDeque<>();
-    /** By bundle, oldest first. */
-    private final Map<Hash, Run> ofEarlierEpochs = new LinkedHashMap<>();
+    /** Each is its own key, because one bundle can have several. */
+    private final RecentEntries.Table<Run, Run> runs;
+    /** By bundle. */
+    private final RecentEntries.Table<Hash, Run> ofEarlierEpochs;
 
     /** The commands from {@code first} to before {@code end}, executed from {@code bundle} in batch {@code index}. */
     public record Run(Bytes session, long first, long end, long index, Hash bundle) {}
+
+    public ExecutedRuns(RecentEntries ofNode) {
+        this.runs = ofNode.newTable();
+        this.ofEarlierEpochs = ofNode.newTable();
+    }
 
     public void executed(BundleResult result, long index) {
         BundleResult.Origin origin = result.origin();
@@ -45,22 +44,19 @@ public final class ExecutedRuns {
     }
 
     private void add(Run run) {
-        runs.addLast(run);
-        if (runs.size() > MOST) {
-            runs.removeFirst();
-        } else if (runs.size() + ofEarlierEpochs.size() > MOST) {
-            ofEarlierEpochs.remove(ofEarlierEpochs.keySet().iterator().next());
-        }
+        runs.put(run, run);
     }
 
     public void epochEnded() {
-        runs.forEach(run -> ofEarlierEpochs.put(run.bundle, run));
-        runs.clear();
+        for (Run run : runs.values()) {
+            runs.remove(run);
+            ofEarlierEpochs.put(run.bundle, run);
+        }
     }
 
     /** Null if this epoch has no such run, or it is no longer stored. */
     public @Nullable Run with(Bytes session, long number) {
-        for (Run run : runs) {
+        for (Run run : runs.values()) {
             if (number >= run.first && number < run.end && run.session.equals(session)) {
                 return run;
             }

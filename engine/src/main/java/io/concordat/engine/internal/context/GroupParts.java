@@ -32,7 +32,7 @@ public final class GroupParts {
     public final StateStanding standing;
     public final LocalReads localReads;
     public final RepairPauses repairPauses = new RepairPauses();
-    public final ExecutedRuns runs = new ExecutedRuns();
+    public final ExecutedRuns runs;
     public final Tenures tenures = new Tenures();
     public final LeaderMoves moves = new LeaderMoves();
 
@@ -50,6 +50,7 @@ public final class GroupParts {
         this.log = opened.log().log();
         this.loop = node.shared().protocolLoop(id, "group-" + name);
         this.peers = peers;
+        this.runs = new ExecutedRuns(node.shared().recent);
         this.standing = new StateStanding(node, id);
         this.localReads = new LocalReads(
                 loop("apply"),

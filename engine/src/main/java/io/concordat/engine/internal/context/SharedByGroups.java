@@ -20,6 +20,7 @@ public final class SharedByGroups {
     public final InlineTime inlineTime;
     public final MoveSlots moveSlots = new MoveSlots();
     public final SharedSeals seals = new SharedSeals();
+    public final RecentEntries recent = new RecentEntries();
     final CryptoCounters counters = new CryptoCounters();
     final Verifier cachingVerifier;
 

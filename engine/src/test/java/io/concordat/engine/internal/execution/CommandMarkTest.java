@@ -8,6 +8,7 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.context.ExecutedRuns;
+import io.concordat.engine.internal.context.RecentEntries;
 import io.concordat.engine.internal.execution.BundleResult.Origin;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +76,7 @@ class CommandMarkTest {
     @Test
     void X22_inALaterEpochOnlyTheExecutedBundleGetsAReceiptAgain() {
         openIn(4);
-        ExecutedRuns runs = new ExecutedRuns();
+        ExecutedRuns runs = new ExecutedRuns(new RecentEntries());
         Bundle executed = client.commands(1, COMMAND);
         runs.executed(resultOf(executed), 10);
         runs.epochEnded();
