@@ -41,7 +41,7 @@ import org.slf4j.Logger;
  * <p>Received frames are verified off the loop, in order per peer and lane. Those of a protocol reach only the replica
  * of their epoch; those of the engine arrive in any epoch.
  *
- * <p>Sent messages get their route here, and leave through the {@link Outbox}.
+ * <p>Sent messages get their route here, and leave through the {@link PeerOutbox}.
  */
 public final class PeerTraffic implements PeerOutput {
     private static final Logger LOG = Logs.of(PeerTraffic.class);
@@ -62,7 +62,7 @@ public final class PeerTraffic implements PeerOutput {
     private final TreeMap<Integer, Long> byzantineReports = new TreeMap<>(); // the loop's
     private final TreeMap<Integer, Long> drops = new TreeMap<>(); // the loop's
 
-    private final Outbox outbox;
+    private final PeerOutbox outbox;
 
     /** Takes verified messages; {@code taken} must run when the loop has the message. */
     public interface MessageSink {
@@ -88,7 +88,7 @@ public final class PeerTraffic implements PeerOutput {
         this.setup = node.setup();
         this.known = known;
         this.pool = setup.runtime().pool();
-        this.outbox = new Outbox(setup.transport(), pool, node.shared().seals);
+        this.outbox = new PeerOutbox(setup.transport(), pool, node.shared().seals);
         this.engineOpener = new Envelope.Opener(
                 setup.signing(),
                 node.verifier(),
@@ -259,7 +259,10 @@ public final class PeerTraffic implements PeerOutput {
 
     /** As above, for the messages of one step, which share a signature if they can. On the loop. */
     public void send(Gate from, List<Effect.Send> sends) {
-        send(new Outbox.Origin(from.signer(), from.sharesSignatures(), () -> from.equals(gate)), from.context(), sends);
+        send(
+                new PeerOutbox.Origin(from.signer(), from.sharesSignatures(), () -> from.equals(gate)),
+                from.context(),
+                sends);
     }
 
     /** Sends a message of the engine. On the loop. */
@@ -269,21 +272,21 @@ public final class PeerTraffic implements PeerOutput {
         boolean signs = message.signed() && setup.signing();
         Signer signer = signs ? node.signer(history, history.epoch()) : null;
         if (!signs || signer != null) {
-            Outbox.Origin origin = new Outbox.Origin(signer, false, () -> true);
+            PeerOutbox.Origin origin = new PeerOutbox.Origin(signer, false, () -> true);
             send(origin, history.context(history.epoch()), List.of(new Effect.Send(to, message, 0)));
         }
     }
 
-    private void send(Outbox.Origin origin, GroupContext context, List<Effect.Send> sends) {
+    private void send(PeerOutbox.Origin origin, GroupContext context, List<Effect.Send> sends) {
         PeerIncarnations incarnations = node.incarnations();
-        List<Outbox.Outgoing> routed = new ArrayList<>(sends.size());
+        List<PeerOutbox.Outgoing> routed = new ArrayList<>(sends.size());
         for (Effect.Send send : sends) {
             long receiver = incarnations.incarnationOf(send.to());
             // A peer that was never connected has no route. Protocols retransmit.
             if (receiver != 0) {
                 Envelope.Route route =
                         new Envelope.Route(context, setup.self(), incarnations.incarnation(), send.to(), receiver);
-                routed.add(new Outbox.Outgoing(origin, route, send.message(), send.afterSeq()));
+                routed.add(new PeerOutbox.Outgoing(origin, route, send.message(), send.afterSeq()));
             }
         }
         outbox.send(routed);

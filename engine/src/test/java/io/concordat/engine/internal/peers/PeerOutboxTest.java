@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-class OutboxTest {
+class PeerOutboxTest {
     private final Ed25519Signer signer = new Ed25519Signer(Bytes.wrap(new byte[32]));
     private final Ed25519Verifier verifier = new Ed25519Verifier();
     private final SharedSeals seals = new SharedSeals();
     private final Queue<Runnable> ioThread = new ArrayDeque<>();
     private final List<Frame> sent = new ArrayList<>();
     private boolean active = true;
-    private final Outbox.Origin replica = new Outbox.Origin(signer, true, () -> active);
+    private final PeerOutbox.Origin replica = new PeerOutbox.Origin(signer, true, () -> active);
 
     @Test
     void theWaitingMessagesOfManyGroupsShareSignaturesAndChecks() throws Exception {
@@ -47,7 +47,7 @@ class OutboxTest {
 
     @Test
     void noSignatureVouchesForAPromiseBeforeItIsSynced() {
-        Outbox outbox = outbox();
+        PeerOutbox outbox = outbox();
         outbox.send(List.of(vote(replica, 1, 2), vote(replica, 1, 1), vote(replica, 1, 0)));
 
         for (int write = 0; write <= 2; write++) {
@@ -62,7 +62,7 @@ class OutboxTest {
     void eachGroupSignsWithTheKeyOfItsOwnEpoch() throws Exception {
         Ed25519Signer rotated = new Ed25519Signer(Bytes.utf8("k".repeat(32)));
         outbox().send(List.of(vote(replica, 1, 0)));
-        outbox().send(List.of(vote(new Outbox.Origin(rotated, true, () -> true), 2, 0)));
+        outbox().send(List.of(vote(new PeerOutbox.Origin(rotated, true, () -> true), 2, 0)));
         runIoThread();
 
         assertThat(Envelope.parse(sent.get(0)).verifiedBy(verifier, signer.publicKey()))
@@ -73,7 +73,7 @@ class OutboxTest {
 
     @Test
     void membersThatCannotCheckASharedSignatureGetNone() {
-        Outbox.Outgoing old = vote(new Outbox.Origin(signer, false, () -> true), 2, 0);
+        PeerOutbox.Outgoing old = vote(new PeerOutbox.Origin(signer, false, () -> true), 2, 0);
         outbox().send(List.of(vote(replica, 1, 0)));
         outbox().send(List.of(old));
         runIoThread();
@@ -83,7 +83,7 @@ class OutboxTest {
 
     @Test
     void aReplicaThatHasLeftItsEpochSendsNothing() {
-        Outbox outbox = outbox();
+        PeerOutbox outbox = outbox();
         outbox.send(List.of(vote(replica, 1, 0), vote(replica, 1, 1)));
         active = false;
         outbox.durable(1);
@@ -94,7 +94,7 @@ class OutboxTest {
 
     @Test
     void nothingLeavesAfterAFailedWrite() {
-        Outbox outbox = outbox();
+        PeerOutbox outbox = outbox();
         outbox.send(List.of(vote(replica, 1, 0), vote(replica, 1, 1)));
         outbox.stop();
         outbox.durable(1);
@@ -110,7 +110,7 @@ class OutboxTest {
         }
     }
 
-    private Bytes signedAlone(Outbox.Outgoing out) {
+    private Bytes signedAlone(PeerOutbox.Outgoing out) {
         return Envelope.seal(out.route(), out.message(), signer).header();
     }
 
@@ -118,14 +118,14 @@ class OutboxTest {
         return new Envelope.Route(new GroupContext(Bytes.wrap(new byte[16]), group, 0), 1, 11, 2, 22);
     }
 
-    private static Outbox.Outgoing vote(Outbox.Origin origin, int group, long afterSeq) {
-        return new Outbox.Outgoing(
+    private static PeerOutbox.Outgoing vote(PeerOutbox.Origin origin, int group, long afterSeq) {
+        return new PeerOutbox.Outgoing(
                 origin, route(group), new Vote(1, 1, afterSeq, Lane.CONTROL, true, Bytes.EMPTY), afterSeq);
     }
 
     private record Vote(int kind, long term, long index, Lane lane, boolean signed, Bytes body) implements Message {}
 
-    private Outbox outbox() {
+    private PeerOutbox outbox() {
         Transport transport = new Transport() {
             @Override
             public void start(PeerReceiver peers, ClientReceiver clients) {}
@@ -138,6 +138,6 @@ class OutboxTest {
             @Override
             public void close() {}
         };
-        return new Outbox(transport, ioThread::add, seals);
+        return new PeerOutbox(transport, ioThread::add, seals);
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * synced. Others overtake it meanwhile, so that a heartbeat never waits for a sync. It is signed only afterwards,
  * because a shared signature would vouch for its promise in the frames of other messages. Thread-safe.
  */
-final class Outbox {
+final class PeerOutbox {
     private final Transport transport;
     private final Executor pool;
     private final SharedSeals seals;
@@ -50,7 +50,7 @@ final class Outbox {
 
     private record Connection(int node, Lane lane) {}
 
-    Outbox(Transport transport, Executor pool, SharedSeals seals) {
+    PeerOutbox(Transport transport, Executor pool, SharedSeals seals) {
         this.transport = transport;
         this.pool = pool;
         this.seals = seals;
