@@ -43,6 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Who may take a backup, and whom it believes. */
 @Tag("slow")
 class BackupTest {
+    private static final int TAKE_SNAPSHOT = 2;
+
     @TempDir
     Path home;
 
@@ -55,9 +57,11 @@ class BackupTest {
                     1,
                     setup -> answering(setup, (operation, answer) -> {
                         forged.incrementAndGet();
-                        return operation == NodeOperations.SNAPSHOTS
-                                ? withInventedSnapshot(answer)
-                                : Bytes.utf8("forged");
+                        return switch (operation) {
+                            case NodeOperations.SNAPSHOTS -> withInventedSnapshot(answer);
+                            case NodeOperations.SNAPSHOT_PIECE -> Bytes.utf8("forged");
+                            default -> answer;
+                        };
                     }));
             cluster.start(2, UnaryOperator.identity());
             cluster.start(3, UnaryOperator.identity());
@@ -154,6 +158,27 @@ class BackupTest {
     }
 
     @Test
+    void aBackupEndsAlthoughEachSnapshotIsFirstOfferedInAnEpochThatTheClientLacks() throws Exception {
+        AtomicBoolean justWritten = new AtomicBoolean();
+        BiFunction<Integer, Bytes, Bytes> overtaken = (operation, answer) -> {
+            boolean firstOffer = justWritten.getAndSet(operation == TAKE_SNAPSHOT);
+            return firstOffer && operation == NodeOperations.SNAPSHOTS ? inNextEpoch(answer) : answer;
+        };
+        try (TicketCluster cluster = TicketCluster.init(home.resolve("c"), "raft", 1)) {
+            cluster.start(1, setup -> answering(setup, overtaken));
+            assertThat(cluster.backup(home.resolve("c.backup")).indexes()).containsOnlyKeys("main", "tickets");
+        }
+    }
+
+    private static Bytes inNextEpoch(Bytes answer) {
+        StoredSnapshots real = decoded(answer);
+        List<StoredSnapshots.Stored> later = real.snapshots().stream()
+                .map(each -> new StoredSnapshots.Stored(each.id(), each.epoch() + 1))
+                .toList();
+        return new StoredSnapshots(real.sessionIndex(), later).encode();
+    }
+
+    @Test
     void anOrdinaryClientGetsNoSnapshot() throws Exception {
         try (TicketCluster cluster =
                         TicketCluster.init(home.resolve("c"), "raft", 1).startAll();
@@ -173,13 +198,16 @@ class BackupTest {
     }
 
     private static Bytes withInventedSnapshot(Bytes answer) {
+        StoredSnapshots.Stored invented =
+                new StoredSnapshots.Stored(new SnapshotId(1_000_000, 0, Hash.ZERO, Hash.ZERO, Hash.ZERO, 0, 0), 0);
+        List<StoredSnapshots.Stored> all = new ArrayList<>(List.of(invented, invented));
+        all.addAll(decoded(answer).snapshots());
+        return new StoredSnapshots(1, all).encode();
+    }
+
+    private static StoredSnapshots decoded(Bytes answer) {
         try {
-            StoredSnapshots real = ByteReader.all(answer, StoredSnapshots::decode);
-            StoredSnapshots.Stored invented =
-                    new StoredSnapshots.Stored(new SnapshotId(1_000_000, 0, Hash.ZERO, Hash.ZERO, Hash.ZERO, 0, 0), 0);
-            List<StoredSnapshots.Stored> all = new ArrayList<>(List.of(invented, invented));
-            all.addAll(real.snapshots());
-            return new StoredSnapshots(1, all).encode();
+            return ByteReader.all(answer, StoredSnapshots::decode);
         } catch (MalformedException e) {
             throw new IllegalStateException(e);
         }
@@ -221,7 +249,9 @@ class BackupTest {
                     && frame.kind() == Frame.Kind.ADMIN) {
                 int operation = ClientWire.AdminRequest.parseFrom(frame.header().toArray())
                         .getOperation();
-                if (operation == NodeOperations.SNAPSHOTS || operation == NodeOperations.SNAPSHOT_PIECE) {
+                if (operation == TAKE_SNAPSHOT
+                        || operation == NodeOperations.SNAPSHOTS
+                        || operation == NodeOperations.SNAPSHOT_PIECE) {
                     arguments[0] =
                             connection((ClientConnection) arguments[0], answer -> change.apply(operation, answer));
                 }

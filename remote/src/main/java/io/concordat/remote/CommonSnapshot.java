@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -45,7 +45,7 @@ final class CommonSnapshot {
     private final List<AskedVoter> voters;
 
     /** The epochs in which the group is known to run the code of the saved configuration. */
-    private final Set<Long> matching = new TreeSet<>();
+    private final SortedSet<Long> matching = new TreeSet<>();
 
     private long nextRound = System.nanoTime();
 
@@ -57,6 +57,9 @@ final class CommonSnapshot {
 
         @Nullable
         CompletableFuture<Bytes> asked;
+
+        /** Its last answer has named an epoch that the client was still fetching. It needs no further snapshot. */
+        boolean ahead;
 
         long sessionIndex;
         int rounds;
@@ -129,11 +132,13 @@ final class CommonSnapshot {
             return;
         }
         voter.asked = null;
+        voter.ahead = false;
         try {
             StoredSnapshots stored = ByteReader.all(Blocking.await(asked), StoredSnapshots::decode);
             if (voter.sessionIndex <= 0) {
                 voter.sessionIndex = stored.sessionIndex();
             }
+            voter.ahead = stored.snapshots().stream().anyMatch(each -> each.epoch() > matching.last());
             voter.offers = stored.snapshots().stream()
                     .filter(each -> matching.contains(each.epoch()))
                     .map(StoredSnapshots.Stored::id)
@@ -167,7 +172,7 @@ final class CommonSnapshot {
     private void ask(Bytes question) {
         List<AskedVoter> ready = new ArrayList<>();
         for (AskedVoter voter : voters) {
-            if (voter.asked == null && voter.sessionIndex <= 0) {
+            if (voter.asked == null && (voter.sessionIndex <= 0 || voter.ahead)) {
                 voter.asked = list(voter, question);
             } else if (voter.asked == null) {
                 ready.add(voter);
