@@ -54,7 +54,9 @@ final class MachineTrial {
         Replica replica = Objects.requireNonNull(host.current.get());
         CompletableFuture<Void> tried = new CompletableFuture<>();
         replica.applier.freezeAt(0, 0, frozen -> {
-            if (frozen == null) {
+            if (frozen == null && replica.applier.hasEnded()) {
+                tried.completeExceptionally(overtaken());
+            } else if (frozen == null) {
                 tried.completeExceptionally(new StartRefused(
                         ErrorCode.NOT_READY, "group " + group.name() + ": its state cannot be frozen"));
             } else if (group.equals(before) && !group.services().isEmpty() && frozen.own() == null) {
