@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.api.Command;
+import io.concordat.api.Condition;
 import io.concordat.api.Group;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Outcome;
@@ -74,27 +75,39 @@ class ManyGroupsTest {
     }
 
     @Test
-    void machinesThatBlockHoldUpNoOtherGroup() {
+    void machinesThatBlockHoldUpNoOtherGroupAndNoChangeThatSparesThem() {
         CompletableFuture<Void> released = new CompletableFuture<>();
+        CompletableFuture<Void> firstReleased = released.copy();
         var builder = TestCluster.raft(1);
         for (int group = 0; group < 16; group++) {
+            CompletableFuture<Void> own = group == 0 ? firstReleased : released;
             builder.host("g" + group, () -> new Values() {
                 @Override
                 public Bytes apply(Command command) {
                     if (command.bytes().length() == 2) {
-                        released.join();
+                        own.join();
                     }
                     return super.apply(command);
                 }
             });
         }
         try (TestCluster cluster = builder.start()) {
+            // The first change concerns every group.
+            cluster.set("limits.state-by-group", "g15=2MiB");
             List<CompletableFuture<Outcome>> blocked = IntStream.range(0, 15)
                     .mapToObj(group -> cluster.group("g" + group).within(LONG).submit(new byte[2]))
                     .toList();
             try {
                 put(cluster.group("g15"), 1, 1).orThrow();
+                eventually("a machine is reported", () -> cluster.node(1).conditions().stream()
+                        .anyMatch(condition -> condition.code().equals(Condition.MACHINE_BLOCKED)));
                 assertThat(blocked).noneMatch(CompletableFuture::isDone);
+
+                // The first group decides all changes.
+                firstReleased.complete(null);
+                cluster.set("limits.state-by-group", "g15=1MiB");
+                cluster.removeGroups(List.of("g15"));
+                assertThat(blocked.subList(1, 15)).noneMatch(CompletableFuture::isDone);
             } finally {
                 released.complete(null);
             }

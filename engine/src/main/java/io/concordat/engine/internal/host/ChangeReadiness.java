@@ -32,6 +32,8 @@ import java.util.concurrent.CompletableFuture;
  * stop the next epoch is tried before the node signs. Thread-safe; it may wait for the disk.
  */
 final class ChangeReadiness {
+    /** These bring other conditions with them, so they are reported first. */
+    private static final List<String> CAUSES = List.of(Condition.JOINING, Condition.MACHINE_BLOCKED);
 
     private final HostedGroups groups;
     private final NodeParts node;
@@ -68,19 +70,24 @@ final class ChangeReadiness {
 
     /** Empty if the group is ready. A state loss is no obstacle: a change that concerns the group ends it. */
     private String waiting(GroupHost group, Configuration present) {
-        SortedMap<String, String> conditions = new TreeMap<>(group.conditions().all());
+        TreeMap<String, String> conditions = new TreeMap<>(group.conditions().all());
         conditions.remove(Condition.RECOVERY);
-        Replica replica = group.current.get();
         if (!conditions.isEmpty()) {
-            String code = conditions.containsKey(Condition.JOINING) ? Condition.JOINING : conditions.firstKey();
+            String code =
+                    CAUSES.stream().filter(conditions::containsKey).findFirst().orElse(conditions.firstKey());
             return code + ": " + conditions.get(code);
         }
-        boolean inPlace = replica != null
+        return hasFollowed(group, present) ? "" : "another change is under way";
+    }
+
+    /** Whether the group has completed all earlier changes. */
+    private boolean hasFollowed(GroupHost group, Configuration present) {
+        Replica replica = group.current.get();
+        return replica != null
                 && replica.context.history().epoch() == present.epochOf(group.parts.id)
                 && replica.settled()
                 && !replica.applier.hasEnded()
                 && groups.history().epoch() == present.epoch();
-        return inPlace ? "" : "another change is under way";
     }
 
     /** Fails with {@link StartRefused}, whose code is NOT_READY if the reason may pass. */
@@ -102,6 +109,10 @@ final class ChangeReadiness {
         }
 
         for (GroupHost group : staying(next)) {
+            // A group without a handover need not be healthy, or one broken tenant would stop all changes.
+            if (!Charters.concerns(next, group.parts.id) && hasFollowed(group, present)) {
+                continue;
+            }
             String waiting = waiting(group, present);
             if (!waiting.isEmpty()) {
                 throw new StartRefused(ErrorCode.NOT_READY, "group " + group.name() + ": " + waiting);
