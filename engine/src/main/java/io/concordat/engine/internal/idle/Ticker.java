@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Ticker {
     private static final long TICK_NANOS = 10_000_000;
-    /** A busy PBFT replica gets one {@link #TICK_NANOS} between its ticks for so many busy groups of the node. */
+    /** A replica that gives way gets one {@link #TICK_NANOS} between its ticks for so many busy groups of the node. */
     private static final int GROUPS_PER_TICK = 4;
 
-    /** Its clock counts ticks, and runs no slower than this anyway. */
+    /** The clock of PBFT counts ticks, and runs no slower than this anyway. */
     private static final int MOST_TICKS_JOINED = 16;
 
     /** Deferred writes and the retries of clients need ticks for a while after the last request. */
@@ -233,17 +233,22 @@ public final class Ticker {
     }
 
     /**
-     * What a lagging replica has asked for queues behind the answers for other groups. Those queues cannot be measured
-     * here, so the number of busy groups stands for them. A replica that lacks nothing keeps its pace: groups that wait
-     * for a hung leader are busy too, and must not delay each other's timeouts.
+     * The more groups are busy, the fewer ticks go to a replica that can do without them. All others keep their pace:
+     * groups that wait for a hung leader are busy too, and must not delay each other's timeouts.
      */
     private long behindOtherGroups(int busyGroups) {
         if (!parts.sleeps()) {
             return 0;
         }
+        long nanos = Math.min(MOST_TICKS_JOINED, busyGroups / GROUPS_PER_TICK) * TICK_NANOS;
         Protocol.Status status = protocol.status();
-        boolean waits = turn.rule(status) == TurnRule.TO_IDLE && protocol.catchUpIndex() > status.commitIndex();
-        return waits ? Math.min(MOST_TICKS_JOINED, busyGroups / GROUPS_PER_TICK) * TICK_NANOS : 0;
+        if (turn.rule(status) == TurnRule.TO_IDLE) {
+            // What a lagging replica has asked for queues behind the answers for other groups. Progress is no reason
+            // to tick less here, because a primary may decide batches while it ignores a client.
+            return protocol.catchUpIndex() > status.commitIndex() ? nanos : 0;
+        }
+        boolean progresses = status.leader() != 0 && parts.node.now() - busyUntil < 0;
+        return progresses ? Math.min(nanos, protocol.longestTickNanos()) : 0;
     }
 
     /** A timer of the state machine or of a session is work, so it ends the wait of an idle replica. */
