@@ -205,7 +205,9 @@ class OverloadTest {
         group.outcomes.clear();
         group.pass(5);
 
-        assertThat(group.outcomes).containsOnlyKeys("NO_QUORUM");
+        // A command that is on its way to the last member at its deadline must end as unknown.
+assertThat(group.outcomes.keySet()).isSubsetOf("NO_QUORUM", "Unknown");
+assertThat(group.count("NO_QUORUM")).isGreaterThan(100 * group.count("Unknown"));
     }
 
     @Test
