@@ -20,7 +20,9 @@ class BusyGroupsTest {
     void theyKeepTheirLeadersAndReplaceASilentOneInTime() {
         cluster.millisUntilReady();
         for (int group = 1; group < cluster.groups; group++) {
-            var unused = cluster.client(group).openSession(CrowdedCluster.LONG.dividedBy(2), CrowdedCluster.LONG).thenAccept(this::keepWriting);
+            var unused = cluster.client(group)
+                    .openSession(CrowdedCluster.LONG.dividedBy(2), CrowdedCluster.LONG)
+                    .thenAccept(this::keepWriting);
         }
         long terms = sumOfTerms();
         assertThat(cluster.mostNotReady(3, 1, 2, 3)).isZero();
@@ -39,10 +41,13 @@ class BusyGroupsTest {
     }
 
     private long sumOfTerms() {
-        return IntStream.range(0, cluster.groups).mapToLong(cluster.member(2)::term).sum();
+        return IntStream.range(0, cluster.groups)
+                .mapToLong(cluster.member(2)::term)
+                .sum();
     }
 
     private boolean allAreLedByOthersThanTheFirst() {
-        return IntStream.range(0, cluster.groups).allMatch(group -> cluster.member(2).host.status(group).leader() > 1);
+        return IntStream.range(0, cluster.groups)
+                .allMatch(group -> cluster.member(2).host.status(group).leader() > 1);
     }
 }

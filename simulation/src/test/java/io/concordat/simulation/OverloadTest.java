@@ -206,8 +206,8 @@ class OverloadTest {
         group.pass(5);
 
         // A command that is on its way to the last member at its deadline must end as unknown.
-assertThat(group.outcomes.keySet()).isSubsetOf("NO_QUORUM", "Unknown");
-assertThat(group.count("NO_QUORUM")).isGreaterThan(100 * group.count("Unknown"));
+        assertThat(group.outcomes.keySet()).isSubsetOf("NO_QUORUM", "Unknown");
+        assertThat(group.count("NO_QUORUM")).isGreaterThan(100 * group.count("Unknown"));
     }
 
     @Test

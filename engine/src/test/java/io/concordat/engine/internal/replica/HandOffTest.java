@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 class HandOffTest {
     @Test
-    void anIdlePathChangesThreadsSixTimes() {
+    void anIdlePathChangesThreadsFiveTimes() {
         StepStage runtime = new StepStage();
         ContractNode leader = new ContractNode(runtime);
         leader.lead(leader.main());
@@ -23,11 +23,10 @@ class HandOffTest {
                 ContractNode.entry(ContractNode.genesis(leader.main()), 1, ContractNode.open(ContractNode.CLIENT));
         ContractNode follower = new ContractNode(runtime);
         replicate(leader.main(), follower.main(), entry);
-        // The wire: the transport hands a frame to its I/O thread, and the other side's I/O thread starts from there.
-        leader.transport.onSend(frame -> runtime.handOver(
-                () -> follower.deliver(follower.main(), follower.sealed(follower.main(), note("append")))));
-        follower.transport.onSend(frame ->
-                runtime.handOver(() -> leader.deliver(leader.main(), leader.sealed(leader.main(), note("ack")))));
+        // The wire: a frame is signed on the I/O thread that writes it, and the other side's one starts from there.
+        leader.transport.onSend(
+                frame -> follower.deliver(follower.main(), follower.sealed(follower.main(), note("append"))));
+        follower.transport.onSend(frame -> leader.deliver(leader.main(), leader.sealed(leader.main(), note("ack"))));
         AtomicInteger replyDepth = new AtomicInteger();
         FakeClient client = new FakeClient(ContractNode.CLIENT) {
             @Override
@@ -41,7 +40,7 @@ class HandOffTest {
         };
         leader.submit(client, ContractNode.open(ContractNode.CLIENT));
         assertThat(client.replies()).containsExactly("0+0");
-        assertThat(replyDepth).hasValue(6);
+        assertThat(replyDepth).hasValue(5);
         runtime.close();
     }
 
