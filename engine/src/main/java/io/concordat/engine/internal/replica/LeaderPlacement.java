@@ -138,9 +138,7 @@ final class LeaderPlacement {
         if (timer != null && timerAt - at <= 0) {
             return;
         }
-        if (timer != null) {
-            timer.cancel();
-        }
+        cancelTimer();
         timerAt = at;
         timer = replica.loop.schedule(
                 at - now,
@@ -152,6 +150,13 @@ final class LeaderPlacement {
                         replica.step(new Event.Tick());
                     }
                 }));
+    }
+
+    /** The timer would keep a replica that has left in the heap. */
+    void cancelTimer() {
+        if (timer != null) {
+            timer.cancel();
+        }
     }
 
     private void moveTo(int node) {

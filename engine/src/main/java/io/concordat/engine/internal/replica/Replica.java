@@ -368,6 +368,7 @@ public final class Replica extends ReplicaLoop {
     public void leave(long epoch, List<LogEntry> tail, boolean keepsState, Consumer<@Nullable EndedState> then) {
         stopped = true;
         ticker.stop();
+        placement.cancelTimer();
         peers.close();
         snapshots.stop();
         repair.abandon();
@@ -386,6 +387,7 @@ public final class Replica extends ReplicaLoop {
         postAlways(() -> {
             stopped = true;
             ticker.stop();
+            placement.cancelTimer();
             if (!answered) {
                 answered = true;
                 applier.stop();
