@@ -120,9 +120,9 @@ final class CommonSnapshot {
                     .id();
         } catch (ClientException e) {
             // No backup was written, so the outcome is known.
-            throw e.code() == ErrorCode.TIMEOUT
-                    ? new ClientException(ErrorCode.NO_QUORUM, "group " + group.name() + ": " + e.getMessage())
-                    : e;
+            ErrorCode code = e.code() == ErrorCode.TIMEOUT ? ErrorCode.NO_QUORUM : e.code();
+            String reason = String.valueOf(e.getMessage()).replaceFirst("^" + code + ": ", "");
+            throw new ClientException(code, "group " + group.name() + ": " + reason);
         }
     }
 

@@ -157,7 +157,9 @@ public record Hello(
         }
         if (!cluster.equals(ourCluster)) {
             return new RejectReason(
-                    ErrorCode.WRONG_CLUSTER, "this is cluster " + ourCluster.toHex() + ", not " + cluster);
+                    ErrorCode.WRONG_CLUSTER,
+                    "this is cluster " + ourCluster.toHex() + ", not " + cluster
+                            + "; check the address, and after a founding compare the fingerprints");
         }
         return null;
     }
