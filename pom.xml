@@ -369,7 +369,7 @@
           <configuration>
             <!-- Broken links and HTML fail the build. A comment is written where it says something. -->
             <doclint>all,-missing</doclint>
-            <!-- A leading * matches any number of levels, and any other * matches one. Javadoc 17 crashes without io.concordat.files. -->
+            <!-- A leading * matches any number of levels, and any other * matches one. -->
             <excludePackageNames>*.internal:*.internal.*:*.internal.*.*:*.wire:io.concordat.services.*.state</excludePackageNames>
             <detectOfflineLinks>false</detectOfflineLinks>
             <quiet>true</quiet>

@@ -55,10 +55,17 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <configuration>
-            <!-- Javadoc 17 crashes on a signature with a type that is nested in an undocumented record, here in Hello. -->
-            <additionalOptions>
-              <additionalOption>io.concordat.net/io.concordat.net.internal.trust</additionalOption>
-            </additionalOptions>
+            <!-- Javadoc 17 crashes on a type nested in an undocumented record, unless it reads that from a class file. -->
+            <legacyMode>true</legacyMode>
+            <sourcepath>src/main/java/io/concordat/net</sourcepath>
+            <sourceFileIncludes>*.java</sourceFileIncludes>
+            <additionalDependencies>
+              <additionalDependency>
+                <groupId>io.concordat</groupId>
+                <artifactId>${project.artifactId}</artifactId>
+                <version>${project.version}</version>
+              </additionalDependency>
+            </additionalDependencies>
           </configuration>
         </plugin>
       </plugins>

@@ -55,4 +55,27 @@
       <artifactId>protobuf-java</artifactId>
     </dependency>
   </dependencies>
+  <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <!-- Javadoc 17 crashes on a type nested in an undocumented record, unless it reads that from a class file. -->
+            <legacyMode>true</legacyMode>
+            <sourcepath>src/main/java/io/concordat/remote;src/main/java/io/concordat/node/config</sourcepath>
+            <sourceFileIncludes>*.java</sourceFileIncludes>
+            <additionalDependencies>
+              <additionalDependency>
+                <groupId>io.concordat</groupId>
+                <artifactId>${project.artifactId}</artifactId>
+                <version>${project.version}</version>
+              </additionalDependency>
+            </additionalDependencies>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+  </build>
 </project>
