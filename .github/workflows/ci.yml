@@ -39,12 +39,20 @@ jobs:
       # The test of power cuts needs root.
       - run: sudo env "JAVA_HOME=$JAVA_HOME" "PATH=$PATH" .ci/nightly ${{ matrix.part }}
 
-  newest-java:
+  platforms:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    runs-on: ubuntu-latest
+    name: ${{ matrix.name }}
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { name: Java 25, runner: ubuntu-latest, java: 25 }
+          - { name: Linux on ARM64, runner: ubuntu-24.04-arm, java: 17 }
+          - { name: macOS on ARM64, runner: macos-latest, java: 17 }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: 25, cache: maven }
+        with: { distribution: temurin, java-version: "${{ matrix.java }}", cache: maven }
       - run: mvn verify -B
