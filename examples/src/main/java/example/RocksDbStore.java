@@ -262,9 +262,14 @@ public final class RocksDbStore implements DurableStore, Closeable {
         }
     }
 
+    /** Windows cannot sync a directory, and syncs only files that are open for writing. */
     private static void sync(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(file)) {
-            channel.force(true);
+        boolean posix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
+        if (posix || !Files.isDirectory(file)) {
+            try (FileChannel channel =
+                    FileChannel.open(file, posix ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
+                channel.force(true);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.concordat.net;
 
+import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -7,9 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** Files that not every user may read, where the file system has owners. */
@@ -21,13 +20,8 @@ public final class SecretFile {
 
     /** Creates a file of mode 0600, synced; refuses to overwrite one. */
     public static void create(Path file, String text) throws IOException {
-        FileAttribute<?>[] mode = hasOwners(file)
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                }
-                : new FileAttribute<?>[0];
         Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        try (FileChannel channel = FileChannel.open(file, options, mode)) {
+        try (FileChannel channel = FileChannel.open(file, options, PortableFiles.mode(file, "rw-------"))) {
             ByteBuffer content = StandardCharsets.UTF_8.encode(text);
             while (content.hasRemaining()) {
                 channel.write(content);
@@ -41,7 +35,7 @@ public final class SecretFile {
      * mount secrets as root's, and give access by the group. Follows links.
      */
     public static void check(Path file) throws IOException {
-        Set<PosixFilePermission> mode = hasOwners(file) ? Files.getPosixFilePermissions(file) : Set.of();
+        Set<PosixFilePermission> mode = PortableFiles.isPosix(file) ? Files.getPosixFilePermissions(file) : Set.of();
         if (mode.contains(PosixFilePermission.OTHERS_WRITE)) {
             throw new IOException(file + " may be written by every user; set its mode to 0600 or 0440");
         }
@@ -49,9 +43,5 @@ public final class SecretFile {
             throw new IOException(file + " may be read by every user; set its mode to 0600 or 0440, or set "
                     + ALLOW_READABLE + "=true in a container that has no other users");
         }
-    }
-
-    private static boolean hasOwners(Path file) {
-        return file.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 }

@@ -1,6 +1,7 @@
 package io.concordat.files;
 
 import io.concordat.files.PathTarget.Kind;
+import io.concordat.runtime.internal.PortableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -179,16 +180,19 @@ public final class OutputDirectory implements Closeable {
 
     @Override
     public synchronized void close() throws IOException {
-        try (FileChannel held = claim) {
-            if (held != null && !kept) {
-                removeNew(name, DEPTH);
+        try {
+            try (FileChannel held = claim) {
+                if (held != null && !kept) {
+                    removeNew(name, DEPTH);
+                }
+                if (held != null) {
+                    PortableFiles.deleteIfExists(name.resolve(CLAIM));
+                }
             }
-            if (held != null) {
-                Files.deleteIfExists(name.resolve(CLAIM));
-            }
+            // The claim is closed first, because Windows may list a deleted file until then.
             for (Path directory : kept ? List.<Path>of() : created) {
                 if (list(directory).isEmpty()) {
-                    Files.delete(directory);
+                    PortableFiles.delete(directory);
                 }
             }
         } finally {
@@ -215,6 +219,6 @@ public final class OutputDirectory implements Closeable {
                 removeTree(entry);
             }
         }
-        Files.delete(top);
+        PortableFiles.delete(top);
     }
 }

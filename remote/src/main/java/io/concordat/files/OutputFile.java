@@ -2,6 +2,7 @@ package io.concordat.files;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.files.PathTarget.Kind;
+import io.concordat.runtime.internal.PortableFiles;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.FileDescriptor;
@@ -15,12 +16,10 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -144,10 +143,8 @@ public final class OutputFile implements Closeable {
         if (!Unfinished.begin(removal)) {
             throw new InterruptedIOException("cannot write " + name + ": the process is ending");
         }
-        FileAttribute<?>[] mode = hasModes() && (content == Content.PRIVATE_DATA || replacesFile())
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                }
+        FileAttribute<?>[] mode = content == Content.PRIVATE_DATA || replacesFile()
+                ? PortableFiles.mode(partial, "rw-------")
                 : new FileAttribute<?>[0];
         try {
             channel = FileChannel.open(partial, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode);
@@ -155,10 +152,6 @@ public final class OutputFile implements Closeable {
             throw FileErrors.about(name, e);
         }
         return Channels.newOutputStream(channel);
-    }
-
-    private boolean hasModes() {
-        return partial.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
     private void flush() throws IOException {
@@ -205,10 +198,10 @@ public final class OutputFile implements Closeable {
     }
 
     private void publish() throws IOException {
-        if (hasModes() && Files.isRegularFile(target.path())) {
+        if (PortableFiles.isPosix(partial) && Files.isRegularFile(target.path())) {
             inheritAccess(Files.readAttributes(target.path(), PosixFileAttributes.class));
         }
-        Files.move(partial, target.path(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        PortableFiles.rename(partial, target.path());
         target.syncName();
     }
 
@@ -230,7 +223,7 @@ public final class OutputFile implements Closeable {
 
     private synchronized void removePartial() {
         try {
-            Files.deleteIfExists(partial);
+            PortableFiles.deleteIfExists(partial);
         } catch (IOException e) {
             LOG.error("cannot remove {}", FileErrors.describe(e));
         }
@@ -242,7 +235,7 @@ public final class OutputFile implements Closeable {
         try {
             if (channel != null) {
                 channel.close();
-                Files.deleteIfExists(partial);
+                PortableFiles.deleteIfExists(partial);
             }
         } finally {
             channel = null;

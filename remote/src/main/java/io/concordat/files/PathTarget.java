@@ -1,7 +1,7 @@
 package io.concordat.files;
 
+import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -102,11 +102,9 @@ public record PathTarget(Path path, Kind kind, int descriptor) {
     /** Syncs the directory that holds the target, so that a power cut does not undo its creation. */
     void syncName() throws IOException {
         Path directory = directoryOf(path());
-        // Windows cannot open a directory, nor can a user who may only write to it.
-        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix") && Files.isReadable(directory)) {
-            try (FileChannel names = FileChannel.open(directory)) {
-                names.force(true);
-            }
+        // A user who may only write to a directory cannot open it.
+        if (Files.isReadable(directory)) {
+            PortableFiles.sync(directory);
         }
     }
 }

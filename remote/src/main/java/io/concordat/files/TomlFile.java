@@ -79,7 +79,8 @@ final class TomlFile {
             TomlParseError error = parsed.errors().get(0);
             throw ConfigRefused.usage(
                     origin + ": " + (secret ? "a syntax error" : error.getMessage()) + " (" + error.position() + ")",
-                    "TOML; texts, durations and sizes stand in quotes");
+                    "TOML; texts, durations and sizes stand in quotes"
+                            + (text.contains("\\") ? ", and paths with backslashes in single quotes" : ""));
         }
         return new TomlFile(origin, parsed);
     }

@@ -48,6 +48,18 @@ class TypedFilesTest {
     }
 
     @Test
+    void aWindowsPathStandsInSingleQuotes() throws IOException {
+        String text = "node = 1\nform.secret-file = 'C:\\keys\\new'";
+        NodeFile read = node(text, "UTF-8");
+
+        assertThat(ConfigKeys.text(node(read.write(), "UTF-8").settings(), "form.secret-file"))
+                .isEqualTo("C:\\keys\\new");
+        assertThatThrownBy(() -> node(text.replace('\'', '"'), "UTF-8"))
+                .isInstanceOfSatisfying(
+                        ConfigRefused.class, e -> assertThat(e.expected()).contains("single quotes"));
+    }
+
+    @Test
     void mistakesAreNamed() {
         assertThatThrownBy(() -> node("node = 1\n# Büro\n", "ISO-8859-1")).hasMessageContaining("line 2 is not UTF-8");
         assertThatThrownBy(() -> node("node = 1\nlisten = ['a']", "UTF-8"))

@@ -6,7 +6,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -23,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class DirectoryLock implements AutoCloseable {
     /** For systems that cannot lock a directory. */
     private static final Set<Path> HELD_HERE = ConcurrentHashMap.newKeySet();
+
+    /** {@code LOCK} begins with the holder's process id. It stays unlocked, or Windows would let no one read it. */
+    private static final int PID_BYTES = 18;
 
     private final Closeable guard;
     private final FileChannel channel;
@@ -93,10 +95,10 @@ final class DirectoryLock implements AutoCloseable {
         }
         try (guard;
                 FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            if (channel.tryLock(0, Long.MAX_VALUE, true) != null) {
+            if (tryLock(channel, true)) {
                 return OptionalLong.empty();
             }
-            String pid = new String(DurableFiles.read(channel, 0, 18), StandardCharsets.US_ASCII).strip();
+            String pid = pid(channel);
             return OptionalLong.of(pid.matches("[0-9]+") ? Long.parseLong(pid) : 0);
         }
     }
@@ -113,14 +115,14 @@ final class DirectoryLock implements AutoCloseable {
                     ? FileChannel.open(
                             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)
                     : FileChannel.open(file, StandardOpenOption.READ);
-            FileLock lock = channel.tryLock(0, Long.MAX_VALUE, !sign);
+            boolean locked = tryLock(channel, !sign);
             // Another process that asks for the holder has the lock for a moment.
-            for (int tries = 0; lock == null && tries < 20; tries++) {
+            for (int tries = 0; !locked && tries < 20; tries++) {
                 LockSupport.parkNanos(10_000_000);
-                lock = channel.tryLock(0, Long.MAX_VALUE, !sign);
+                locked = tryLock(channel, !sign);
             }
-            if (lock == null) {
-                throw inUse(directory, Files.readString(file).strip());
+            if (!locked) {
+                throw inUse(directory, pid(channel));
             }
             if (sign) {
                 channel.truncate(0);
@@ -135,6 +137,19 @@ final class DirectoryLock implements AutoCloseable {
             guard.close();
             throw e;
         }
+    }
+
+    private static boolean tryLock(FileChannel channel, boolean shared) throws IOException {
+        try {
+            return channel.tryLock(PID_BYTES, Long.MAX_VALUE - PID_BYTES, shared) != null;
+        } catch (OverlappingFileLockException e) {
+            // Where a directory cannot be locked, the guard does not cover other class loaders.
+            return false;
+        }
+    }
+
+    private static String pid(FileChannel channel) throws IOException {
+        return new String(DurableFiles.read(channel, 0, PID_BYTES), StandardCharsets.US_ASCII).strip();
     }
 
     private static StorageException inUse(Path directory, String pid) {

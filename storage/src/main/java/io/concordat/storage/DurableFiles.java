@@ -5,6 +5,7 @@ import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.runtime.internal.PartialFile;
 import io.concordat.runtime.internal.PartialFile.Access;
 import io.concordat.runtime.internal.PartialFile.Content;
+import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.internal.legacy.FormatOneText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,23 +16,15 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What {@link Files} lacks: syncs, complete reads and writes, and small text files that end with their checksum. */
 public final class DurableFiles {
-    private static final boolean WINDOWS = System.getProperty("os.name", "").startsWith("Windows");
     private static final String CHECKSUM = "crc32c ";
-    private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private DurableFiles() {}
 
@@ -61,15 +54,15 @@ public final class DurableFiles {
     /** Moves a file, also to another volume. After a crash it is whole in at least one of the two places. */
     public static void move(Path from, Path to) throws IOException {
         try {
-            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+            PortableFiles.rename(from, to);
         } catch (AtomicMoveNotSupportedException e) {
             Path partial = to.resolveSibling(to.getFileName() + PartialFile.ENDING);
             Files.copy(from, partial, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
             sync(partial);
-            Files.move(partial, to, StandardCopyOption.ATOMIC_MOVE);
+            PortableFiles.rename(partial, to);
         }
         sync(parentOf(to));
-        Files.deleteIfExists(from);
+        PortableFiles.deleteIfExists(from);
         sync(parentOf(from));
     }
 
@@ -117,12 +110,10 @@ public final class DurableFiles {
         if (Files.isDirectory(directory)) {
             return;
         }
-        boolean posix = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
-        FileAttribute<?>[] mode = posix ? new FileAttribute<?>[] {OWNER_ONLY} : new FileAttribute<?>[0];
         if (Files.notExists(parentOf(directory))) {
             createDirectories(parentOf(directory));
         }
-        Files.createDirectories(directory, mode);
+        Files.createDirectories(directory, PortableFiles.mode(directory, "rwx------"));
         sync(parentOf(directory));
     }
 
@@ -139,14 +130,7 @@ public final class DurableFiles {
      * creation, renaming or removal of its files.
      */
     public static void sync(Path path) throws IOException {
-        // Windows cannot open a directory, and syncs only files that are open for writing.
-        if (WINDOWS && Files.isDirectory(path)) {
-            return;
-        }
-        try (FileChannel channel =
-                FileChannel.open(path, WINDOWS ? StandardOpenOption.WRITE : StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        PortableFiles.sync(path);
     }
 
     /** Syncs a directory with all it holds. This releases the locks that the process has on those files. */
@@ -166,7 +150,7 @@ public final class DurableFiles {
             deepestFirst = all.sorted(Comparator.reverseOrder()).toList();
         }
         for (Path path : deepestFirst) {
-            Files.delete(path);
+            PortableFiles.delete(path);
         }
     }
 }

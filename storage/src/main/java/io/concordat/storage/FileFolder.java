@@ -2,6 +2,7 @@ package io.concordat.storage;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.SnapshotFolder;
+import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.internal.legacy.FormatOneText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,7 +11,6 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ final class FileFolder implements SnapshotFolder {
         for (String name : folder.list()) {
             Path old = folder.localized.remove(name);
             if (old != null) {
-                Files.move(old, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+                PortableFiles.rename(old, directory.resolve(name));
                 folder.syncNames();
             }
         }
@@ -173,16 +173,12 @@ final class FileFolder implements SnapshotFolder {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        change(() -> Files.move(
-                directory.resolve(from),
-                directory.resolve(to),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING));
+        change(() -> PortableFiles.rename(directory.resolve(from), directory.resolve(to)));
     }
 
     @Override
     public void delete(String name) throws IOException {
-        change(() -> Files.deleteIfExists(directory.resolve(name)));
+        change(() -> PortableFiles.deleteIfExists(directory.resolve(name)));
     }
 
     @Override

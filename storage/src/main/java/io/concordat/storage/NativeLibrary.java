@@ -68,8 +68,9 @@ public final class NativeLibrary {
         } catch (IOException | UnsatisfiedLinkError e) {
             throw new StorageException(
                     ErrorCode.STORAGE_FAILED,
-                    "RocksDB's native library cannot be loaded. It needs libstdc++, and XDG_CACHE_HOME on a file system"
-                            + " that is writable and not mounted noexec: " + e.getMessage(),
+                    "RocksDB's native library cannot be loaded. It needs libstdc++ (on Windows, the Visual C++"
+                            + " runtime), and XDG_CACHE_HOME on a file system that is writable and not mounted noexec: "
+                            + e.getMessage(),
                     e);
         }
     }

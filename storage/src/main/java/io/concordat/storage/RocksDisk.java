@@ -5,6 +5,7 @@ import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.runtime.internal.SideBySide;
 import io.concordat.storage.FileFolder.FreeSpace;
 import io.concordat.storage.internal.FileLog;
@@ -161,7 +162,7 @@ public final class RocksDisk implements Disk {
             if (Files.exists(pathOf("snapshots", group))) {
                 DurableFiles.deleteTree(pathOf("snapshots", group));
             }
-            Files.deleteIfExists(pathOf("slots", group));
+            PortableFiles.deleteIfExists(pathOf("slots", group));
         } finally {
             closing.readLock().unlock();
         }

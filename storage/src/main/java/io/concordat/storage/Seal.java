@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
+import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -57,7 +58,7 @@ final class Seal {
             return;
         }
         mustMatch(directory);
-        Files.delete(directory.resolve(NAME));
+        PortableFiles.delete(directory.resolve(NAME));
         DurableFiles.sync(directory);
     }
 

@@ -7,13 +7,13 @@ import io.concordat.engine.disk.KeyValueStore.Change;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.error.internal.Advice;
+import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.internal.segments.SegmentDamage;
 import io.concordat.storage.internal.segments.SegmentStore;
 import io.concordat.storage.internal.segments.StoppedSegments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -135,7 +135,7 @@ public final class StoreChange {
 
     private void decide(Path from, Path to) throws IOException {
         beforeStep.run();
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        PortableFiles.rename(from, to);
     }
 
     /** Deletes the store that does not count. */

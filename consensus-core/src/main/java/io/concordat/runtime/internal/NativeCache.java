@@ -100,9 +100,16 @@ public final class NativeCache {
                         expected.size,
                         copy == 0 ? "" : "-" + copy));
         Path file = directory.resolve(fileName);
-        if (!Files.exists(file) || !Contents.of(file.toUri().toURL()).equals(expected)) {
+        if (!expected.areIn(file)) {
             ownDirectory(directory);
-            unpack(resource, file);
+            try {
+                unpack(resource, file);
+            } catch (IOException e) {
+                // Another process may have been faster, and Windows does not replace a library that is loaded.
+                if (!expected.areIn(file)) {
+                    throw e;
+                }
+            }
         }
         return file;
     }
@@ -158,7 +165,7 @@ public final class NativeCache {
 
     /** Code is loaded from here, so other users must not own the directory or write to it. */
     private static Path ownDirectory(Path directory) throws IOException {
-        if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        if (!PortableFiles.isPosix(directory)) {
             return Files.createDirectories(directory);
         }
         var mine = PosixFilePermissions.fromString("rwx------");
@@ -181,6 +188,10 @@ public final class NativeCache {
     }
 
     private record Contents(long crc, long size) {
+        boolean areIn(Path file) throws IOException {
+            return Files.exists(file) && equals(of(file.toUri().toURL()));
+        }
+
         /** From the jar's own directory when there is one: reading 17 MB only to name them is slow. */
         static Contents of(URL url) throws IOException {
             URLConnection connection = url.openConnection();

@@ -11,10 +11,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.UUID;
 
@@ -73,27 +70,23 @@ public final class PartialFile implements Closeable {
     }
 
     private FileChannel open(Access access) throws IOException {
-        if (access == Access.USUAL
-                || !file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        if (access == Access.USUAL) {
             return FileChannel.open(partial, CREATE, TRUNCATE_EXISTING, WRITE);
         }
         // A file that exists would keep its mode.
-        Files.deleteIfExists(partial);
-        return FileChannel.open(
-                partial,
-                Set.of(CREATE_NEW, WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        PortableFiles.deleteIfExists(partial);
+        return FileChannel.open(partial, Set.of(CREATE_NEW, WRITE), PortableFiles.mode(partial, "rw-------"));
     }
 
     public void publish() throws IOException {
-        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        PortableFiles.rename(partial, file);
         unpublished = false;
     }
 
     @Override
     public void close() throws IOException {
         if (unpublished) {
-            Files.deleteIfExists(partial);
+            PortableFiles.deleteIfExists(partial);
         }
     }
 }

@@ -9,12 +9,12 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.RestoredCluster;
+import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -84,7 +84,7 @@ public final class HomeSwap {
     public void commit(Bytes oldCluster, RestoredCluster result) throws IOException {
         Path fresh = home.resolve(WRITING);
         // A seal lists no files behind links, and the folders that these move into may be links.
-        Files.delete(fresh.resolve(NodeFile.DATA).resolve("SEAL"));
+        PortableFiles.delete(fresh.resolve(NodeFile.DATA).resolve("SEAL"));
         StringBuilder text = new StringBuilder(TITLE + "\n" + oldCluster.toHex() + "\n" + result.floor() + "\n");
         result.indexes().forEach((group, index) -> text.append(index + " " + group + "\n"));
         DurableFiles.write(fresh.resolve(RECORD), text.toString());
@@ -161,7 +161,7 @@ public final class HomeSwap {
 
     private void rename(String from, String to) throws IOException {
         beforeStep.run();
-        Files.move(home.resolve(from), home.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+        PortableFiles.rename(home.resolve(from), home.resolve(to));
         DurableFiles.sync(home);
     }
 

@@ -8,6 +8,7 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
+import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -172,7 +173,7 @@ public final class NodeKeys {
 
     private static void delete(Path directory, Set<Bytes> publicKeys) throws IOException {
         for (Bytes key : publicKeys) {
-            Files.deleteIfExists(directory.resolve(name(key)));
+            PortableFiles.deleteIfExists(directory.resolve(name(key)));
         }
         DurableFiles.sync(directory);
     }

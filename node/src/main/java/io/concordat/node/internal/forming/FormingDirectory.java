@@ -14,6 +14,7 @@ import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.remote.internal.forming.FormingAnswer;
+import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
@@ -56,7 +57,7 @@ final class FormingDirectory implements AutoCloseable {
     /** Whether {@code home} is an ordinary node directory. */
     static boolean isStored(Path home) throws IOException {
         boolean stored = Files.exists(home.resolve(NodeFile.NAME));
-        if (stored && Files.deleteIfExists(home.resolve(KEY))) {
+        if (stored && PortableFiles.deleteIfExists(home.resolve(KEY))) {
             DurableFiles.sync(home);
         }
         return stored;
@@ -76,7 +77,7 @@ final class FormingDirectory implements AutoCloseable {
             }
             // The cluster may have enrolled the keys of an interrupted join.
             for (String name : JoinAttempt.hasBegunIn(home) ? List.<String>of() : UNFINISHED) {
-                Files.deleteIfExists(home.resolve(name));
+                PortableFiles.deleteIfExists(home.resolve(name));
             }
             DurableFiles.sync(home);
             return new FormingDirectory(home, lock, Ed25519Key.read(file));
@@ -160,7 +161,7 @@ final class FormingDirectory implements AutoCloseable {
         }
         NewMember member = new NewMember(node, key, new ClientFile(programKey(), false), own);
         NewHome.of(home, cluster.first(), member).epochs(cluster.history()).write();
-        Files.deleteIfExists(home.resolve(KEY));
+        PortableFiles.deleteIfExists(home.resolve(KEY));
         DurableFiles.sync(home);
     }
 

@@ -26,6 +26,7 @@ import io.concordat.node.ClusterInit;
 import io.concordat.node.Invitations;
 import io.concordat.node.internal.directory.InitialLimits;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;
@@ -83,7 +84,7 @@ public final class JoinAttempt {
             if (Files.notExists(directory.resolve(NodeFile.NAME)) || !resumed) {
                 ClusterInit.join(directory, token.first(), history, member);
             }
-            Files.deleteIfExists(directory.resolve(BEGUN));
+            PortableFiles.deleteIfExists(directory.resolve(BEGUN));
             return history.roster().member(node).orElseThrow();
         } catch (ConfigRefused e) {
             throw new ClientException(
@@ -173,15 +174,15 @@ public final class JoinAttempt {
 
     /** Deletes the empty file that a crash may leave. */
     private static boolean isMissing(Path file) throws IOException {
-        return Files.notExists(file) || (Files.size(file) == 0 && Files.deleteIfExists(file));
+        return Files.notExists(file) || (Files.size(file) == 0 && PortableFiles.deleteIfExists(file));
     }
 
     private void undo(boolean existed) throws IOException {
         for (String name : new String[] {NodeFile.KEY_FILE, ClientFile.NAME, BEGUN}) {
-            Files.delete(directory.resolve(name));
+            PortableFiles.delete(directory.resolve(name));
         }
         if (!existed) {
-            Files.delete(directory);
+            PortableFiles.delete(directory);
         }
     }
 

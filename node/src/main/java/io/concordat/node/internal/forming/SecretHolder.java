@@ -18,6 +18,7 @@ import io.concordat.remote.internal.forming.FormSettings;
 import io.concordat.remote.internal.forming.FormingAnswer;
 import io.concordat.remote.internal.forming.Question;
 import io.concordat.runtime.internal.OwnedThreads;
+import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,7 +126,7 @@ public final class SecretHolder implements AutoCloseable {
                 }
             }
             if (!progress.isStopped()) {
-                Files.deleteIfExists(marker);
+                PortableFiles.deleteIfExists(marker);
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn("Node {} has not finished joining: {}. See `concordat member ls`.", node, e.toString());

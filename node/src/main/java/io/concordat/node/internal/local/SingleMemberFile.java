@@ -8,6 +8,7 @@ import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.NodeFile;
 import io.concordat.node.internal.legacy.ReleasedSingleMember;
 import io.concordat.runtime.internal.PartialFile;
+import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
@@ -76,7 +77,7 @@ public final class SingleMemberFile {
     /** For a directory whose keys have moved to the files of a node. */
     static void delete(Path home) throws IOException {
         if (Files.exists(home.resolve(NAME))) {
-            Files.delete(home.resolve(NAME));
+            PortableFiles.delete(home.resolve(NAME));
             DurableFiles.sync(home);
         }
     }

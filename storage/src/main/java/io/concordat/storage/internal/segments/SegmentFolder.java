@@ -1,12 +1,12 @@
 package io.concordat.storage.internal.segments;
 
 import io.concordat.engine.disk.StorageException;
+import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -58,7 +58,7 @@ final class SegmentFolder {
         for (Path file : Volume.list(path)) {
             Segment segment = Segment.of(file);
             if (segment == null ? file.toString().endsWith(PARTIAL) : segment.number < manifest.firstSegment()) {
-                Files.delete(file);
+                PortableFiles.delete(file);
             }
         }
     }
@@ -81,7 +81,7 @@ final class SegmentFolder {
     /** Makes a spare of {@code file}, whose content is not needed. */
     synchronized void addSpare(Path file) throws IOException {
         Segment spare = Segment.named(path, nextNumber);
-        change(() -> Files.move(file, spare.path, StandardCopyOption.ATOMIC_MOVE));
+        change(() -> PortableFiles.rename(file, spare.path));
         nextNumber++;
         spares.addLast(spare);
     }
@@ -94,7 +94,7 @@ final class SegmentFolder {
         while (spares.size() > most) {
             Segment last = spares.removeLast();
             last.close();
-            change(() -> Files.delete(last.path));
+            change(() -> PortableFiles.delete(last.path));
             nextNumber--;
         }
     }

@@ -1,5 +1,6 @@
 package io.concordat.storage.internal.segments;
 
+import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -53,7 +54,7 @@ final class Spares {
                 folder.addSpare(partial);
             }
         } finally {
-            Files.deleteIfExists(partial);
+            PortableFiles.deleteIfExists(partial);
         }
     }
 
@@ -80,7 +81,7 @@ final class Spares {
         if (folder.spares() < MOST && Files.size(freed) <= segmentBytes && hasRoomFor(0)) {
             folder.addSpare(freed);
         } else {
-            Files.delete(freed);
+            PortableFiles.delete(freed);
         }
     }
 

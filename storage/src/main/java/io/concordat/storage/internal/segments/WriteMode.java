@@ -1,5 +1,6 @@
 package io.concordat.storage.internal.segments;
 
+import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -28,7 +29,8 @@ record WriteMode(int block, boolean sync, Opener opener) {
 
     /** Direct I/O if the file system of {@code folder} has it. Without syncs, the page cache is faster. */
     static WriteMode of(Path folder, boolean sync) throws IOException {
-        if (sync) {
+        // On Windows the JDK leaks a handle for each file that it opens for direct I/O, so the file cannot be deleted.
+        if (sync && PortableFiles.isPosix(folder)) {
             Path probe = folder.resolve("probe" + SegmentFolder.PARTIAL);
             try {
                 return direct(probe);
@@ -36,7 +38,7 @@ record WriteMode(int block, boolean sync, Opener opener) {
                 LOG.info(
                         "{} has no direct I/O, so the log is written through the page cache: {}", folder, e.toString());
             } finally {
-                Files.deleteIfExists(probe);
+                PortableFiles.deleteIfExists(probe);
             }
         }
         return cached(sync);
