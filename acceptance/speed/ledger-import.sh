@@ -13,11 +13,8 @@ ACCOUNTS=$(scaled 10000000 10000)
 BASE=$(free_base_port)
 PEERS="a=127.0.0.1:$BASE,b=127.0.0.1:$((BASE + 10)),c=127.0.0.1:$((BASE + 20))"
 
-program_classpath
-# The program does not contain the codec for records.
-[ -f "$ROOT/examples/target/classpath" ] \
-  || (cd "$ROOT" && mvn -B -q -Dmaven.test.skip=true -Dspotless.check.skip -pl examples -am package >&2) || exit 1
-compile_driver speed.LedgerImport "$PROGRAM_CLASSPATH:$(cat "$ROOT/examples/target/classpath")"
+examples_classpath
+compile_driver speed.LedgerImport "$EXAMPLES_CLASSPATH"
 (umask 077 && head -c 32 /dev/urandom | base64 > "$WORK/secret")
 
 # start NAME TASK...
