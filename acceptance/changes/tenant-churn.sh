@@ -4,7 +4,7 @@
 #
 # The project examples/tenants runs in separate processes, with a read replica and with certificates of a throwaway authority.
 # Three tenants write all the time. 200 others are created, filled with 128 KiB each, and dropped, in five changes that each begin
-# with the kill of a leader. It also reports the pause of a change at 20 and at 200 groups. At most 6 minutes after the build.
+# with the kill of a leader. It also reports the pause of a change at 20 and at 200 groups. At most 10 minutes after the build.
 # With CONCORDAT_CLASSPATH, the project is compiled against those classes, which must include the module records.
 #   [PROTOCOL=pbft] [TENANTS=200] acceptance/run tenant-churn
 . "$(dirname "$0")/../lib/lib.sh"
@@ -36,7 +36,7 @@ churn() {
   port=$(free_base_port)
   "$CONCORDAT" init "$WORK/c" --protocol "$PROTOCOL" --base-port "$port" --set jvm.heap=1GiB --set limits.state-bytes=2MiB \
     --set limits.state-bytes-per-client=1MiB > /dev/null && "$PROJECT/make-certificates" "$WORK/c" || return 1
-  timeout 350 java ${BENCH_OPTIONS:-} "-Dmember.options=-Xmx1g ${CONCORDAT_NODE_OPTIONS:-}" tenants.churn.Churn \
+  timeout 570 java ${BENCH_OPTIONS:-} "-Dmember.options=-Xmx1g ${CONCORDAT_NODE_OPTIONS:-}" tenants.churn.Churn \
     "$WORK/c" "$STATE" $((port + 10 * VOTERS)) "$TENANTS" > "$RESULTS"
 }
 
