@@ -4,8 +4,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.crypto.internal.NativeKey;
 import java.math.BigInteger;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -109,22 +107,14 @@ public interface Verifier {
     }
 
     /**
-     * Verifies each signature once, because certificates and batches repeat them. Caches the last {@value #MAX} valid
+     * Verifies each signature once, because certificates and batches repeat them. Caches the most recent valid
      * ones by the digest of key, message and signature. Invalid ones are not cached, because correct nodes do not send
      * them. Thread-safe.
      */
     static final class CachingVerifier implements Verifier {
-        private static final int MAX = 1 << 15;
 
         private final Verifier verifier;
-        private final Map<Hash, Boolean> right = new LinkedHashMap<>(1_024, 0.75f, false) {
-            private static final long serialVersionUID = 1L;
-
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<Hash, Boolean> eldest) {
-                return size() > MAX;
-            }
-        };
+        private final RecentHashes right = new RecentHashes();
 
         public CachingVerifier(Verifier verifier) {
             this.verifier = verifier;
@@ -137,16 +127,12 @@ public interface Verifier {
             }
             // Key and signature have fixed lengths, so the concatenation is unambiguous.
             Hash name = Hash.of(publicKey, signature, message);
-            synchronized (right) {
-                if (right.containsKey(name)) {
-                    return true;
-                }
+            if (right.contains(name)) {
+                return true;
             }
             boolean holds = verifier.verify(publicKey, message, signature);
             if (holds) {
-                synchronized (right) {
-                    right.put(name, true);
-                }
+                right.add(name);
             }
             return holds;
         }
