@@ -66,12 +66,12 @@ public final class ChangeFaults {
         return administrators.stream().allMatch(SimulatedAdministrator::idle);
     }
 
-    /** In some seeds, lets time pass until a change has spared a group. So faults meet groups in different epochs. */
+    /** In most seeds, lets time pass until a change has spared a group. So faults meet groups in different epochs. */
     void settleTenants() {
         if (!cluster.plan.varied
                 || cluster.changes.ofTenants().isEmpty()
                 || cluster.nodes.stream().anyMatch(SimulatedNode::missedEdit)
-                || schedule.chance(0.35)) {
+                || schedule.chance(0.15)) {
             return;
         }
         // Every step takes its number, so that later faults keep theirs when a seed is shrunk.
