@@ -30,6 +30,9 @@ public final class JraftGroups implements GroupsLoad.Member {
     }
 
     private static List<JraftGroups> start(String[] arguments) throws IOException {
+        // These pools have no queue. A group hangs when one of them rejects a task, at 64 threads by default.
+        System.setProperty("jraft.closure.threadpool.size.max", "1000");
+        System.setProperty("jraft.internal.closure.threadpool.size.max", "1000");
         // Each group's RocksDB reserves memory and disk in proportion to this buffer, which has 128 MiB by default.
         StorageOptionsFactory.registerRocksDBColumnFamilyOptions(
                 RocksDBLogStorage.class,
