@@ -101,11 +101,13 @@ class RemoteFeedTest {
 
     @Test
     void anAnswerOfALaterEpochIsNotCountedByTheRuleOfTheOldOne() {
-        nodes = new ChangingNodes("raft", 4);
+        // Only a single voter is a majority by itself.
+        nodes = new ChangingNodes("raft", 1);
         IntStream.rangeClosed(2, 4).forEach(node -> nodes.node(node).silent = true);
         listen();
         nodes.run(MOMENT);
-        nodes.handOver(next -> next.withRoster(new Roster("pbft", next.roster().members())));
+        Roster four = new ChangingNodes("pbft", 4).first.roster();
+        nodes.handOver(next -> next.withRoster(four));
         nodes.node(1).changes = page("forged");
         nodes.run(MOMENT);
         assertThat(seen).isEmpty();
