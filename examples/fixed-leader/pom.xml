@@ -46,6 +46,16 @@
   <build>
     <plugins>
       <plugin>
+        <!-- A program that loads the protocol keeps its own logging. -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <version>3.5.1</version>
+        <configuration>
+          <excludes>
+            <exclude>logback.xml</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
+      <plugin>
         <!-- The version that older Maven chooses runs no JUnit 5 tests. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>

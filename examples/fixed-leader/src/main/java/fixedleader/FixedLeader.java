@@ -47,6 +47,9 @@ final class FixedLeader implements Protocol {
 
     private LogTail tail;
     private long term;
+    /** The number of the write that holds the last entry, until it is reported as done; else 0. */
+    private long tailWrite;
+
     private long committed;
     private long applied;
     private boolean started;
@@ -77,6 +80,9 @@ final class FixedLeader implements Protocol {
         if (!started) {
             begin(now);
         }
+        if (event instanceof Event.WriteDone done && done.ioSeq() >= tailWrite) {
+            tailWrite = 0;
+        }
         if (event instanceof Event.LogRead read && read.token() == TO_APPLY) {
             out.add(new Effect.Apply(read.entries()));
             applied += read.entries().size();
@@ -88,7 +94,8 @@ final class FixedLeader implements Protocol {
         } else {
             refuse(event);
         }
-        if (!reading && applied < committed) {
+        // An acknowledgement leaves straight from the sync, so the leader's answer may arrive before WriteDone.
+        if (!reading && applied < committed && tailWrite == 0) {
             reading = true;
             out.add(new Effect.ReadLog(TO_APPLY, applied + 1, committed, READ_BYTES));
         }
@@ -174,7 +181,7 @@ final class FixedLeader implements Protocol {
 
     private void append(long ofTerm, Batch batch) {
         LogEntry entry = LogEntry.LogChain.append(tail.hash(), ofTerm, batch, start.context());
-        out.write(RecordOp.Put.of(entry));
+        tailWrite = out.write(RecordOp.Put.of(entry));
         tail = new LogTail(ofTerm, entry.index(), entry.hash());
     }
 

@@ -48,7 +48,7 @@ class FixedLeaderTest {
 
     @Test
     void crashesAndLostMessagesBreakNoInvariant() {
-        simulation(new FixedLeaderFactory()).seeds(1, 3).run().orThrow();
+        simulation(new FixedLeaderFactory()).varied(true).seeds(1, 3).run().orThrow();
     }
 
     @Test

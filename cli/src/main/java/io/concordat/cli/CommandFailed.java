@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
@@ -99,6 +100,8 @@ public final class CommandFailed extends RuntimeException {
             return usage(FileErrors.describe(e), "files that can be read and written");
         } else if (e instanceof InvalidPathException) {
             return usage(message, "a path in UTF-8, and a UTF-8 locale");
+        } else if (e instanceof ServiceConfigurationError) {
+            return usage(message, "a class path with every class that its META-INF/services files name");
         } else if (e instanceof IOException) {
             return new CommandFailed(ErrorCode.STORAGE_FAILED, Causes.plain(e), "");
         }

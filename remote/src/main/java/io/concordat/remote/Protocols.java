@@ -23,7 +23,11 @@ public final class Protocols {
     public static ProtocolFactory named(String name) {
         ProtocolFactory found = all().get(name);
         if (found == null) {
-            throw ConfigRefused.usage("there is no protocol '" + name + "'", "one of " + all().keySet());
+            throw ConfigRefused.usage(
+                    "there is no protocol '" + name + "'",
+                    "one of " + all().keySet()
+                            + ", or another one whose jar is on the class path and lists it in META-INF/services/"
+                            + ProtocolFactory.class.getName());
         }
         return found;
     }
@@ -48,8 +52,10 @@ public final class Protocols {
                 Providers.find(Protocols.class, from -> ServiceLoader.load(ProtocolFactory.class, from))) {
             ProtocolFactory other = found.put(factory.name(), factory);
             if (other != null) {
-                throw new IllegalStateException("protocol " + factory.name() + " is on the class path twice: "
-                        + location(other) + " and " + location(factory));
+                throw ConfigRefused.usage(
+                        "protocol " + factory.name() + " is on the class path twice: " + location(other) + " and "
+                                + location(factory),
+                        "one factory for each name");
             }
         }
         // A tool that merges jars keeps one service file of a name by default, so only one protocol is listed there.
@@ -72,8 +78,6 @@ public final class Protocols {
 
     private static String location(ProtocolFactory factory) {
         var source = factory.getClass().getProtectionDomain().getCodeSource();
-        return source == null
-                ? factory.getClass().getName()
-                : source.getLocation().toString();
+        return factory.getClass().getName() + (source == null ? "" : " in " + source.getLocation());
     }
 }

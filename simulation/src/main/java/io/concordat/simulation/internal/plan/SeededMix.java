@@ -49,8 +49,8 @@ public final class SeededMix {
             plan.listeners |= plan.load == null && random.chance(0.3);
             plan.staleReads |= plan.load == null && random.chance(0.3);
         }
-        plan.leaderTasks |= plan.load == null && random.chance(0.4);
-        plan.priorities |= plan.load == null && random.chance(0.3);
+        plan.leaderTasks |= plan.load == null && random.chance(0.4) && plan.hasBuiltInProtocol();
+        plan.priorities |= plan.load == null && random.chance(0.3) && plan.hasBuiltInProtocol();
         plan.mix += "limiter=" + plan.limiter + " invalidChanges=" + plan.invalidChanges + " oneElectionTurn="
                 + plan.oneElectionTurn + " lateRollbacks=" + plan.lateRollbacks + " listeners=" + plan.listeners
                 + " staleReads=" + plan.staleReads + " leaderTasks=" + plan.leaderTasks + " priorities="

@@ -103,10 +103,15 @@ public final class SimulationPlan implements Cloneable {
     /** Only Raft and PBFT hand over, and Raft would trust Byzantine members. */
     public List<ChangeKind> possibleChanges() {
         return changes.stream()
-                .filter(kind -> Set.of("raft", "pbft").contains(protocol.name()))
+                .filter(kind -> hasBuiltInProtocol())
                 .filter(kind -> kind != ChangeKind.SWITCH_PROTOCOL || byzantineNodes == 0)
                 .sorted()
                 .toList();
+    }
+
+    /** Other protocols need not support changes, leaders' tasks or transfers of the leadership. */
+    boolean hasBuiltInProtocol() {
+        return Set.of("raft", "pbft").contains(protocol.name());
     }
 
     public SimulationPlan with(Consumer<SimulationPlan> change) {
