@@ -215,7 +215,7 @@ public final class ClientOptions {
         if (Files.notExists(directory.resolve(ClusterFile.NAME))) {
             throw CommandFailed.usage(
                     origin + " names " + directory + ", which contains no cluster.toml",
-                    "a directory written by `concordat init`");
+                    "a directory written by `concordat init` or `concordat found`");
         }
         return directory;
     }

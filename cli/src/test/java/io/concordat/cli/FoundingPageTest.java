@@ -69,6 +69,7 @@ class FoundingPageTest {
                         .err())
                 .contains("none");
         DurableFiles.deleteTree(home.resolve("d/data"));
+        assertThat(run("found d" + TERMS + " --dry-run").exits(0).err()).contains("a new directory");
         assertThat(run("found d" + TERMS).exits(0).err()).contains("lost disk");
     }
 }

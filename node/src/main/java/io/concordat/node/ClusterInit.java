@@ -195,9 +195,7 @@ public record ClusterInit(
 
     void check() throws IOException {
         requireNew(directory);
-        if (!Protocols.names().contains(protocol)) {
-            throw ConfigRefused.usage("there is no protocol '" + protocol + "'", "one of " + Protocols.names());
-        }
+        Protocols.named(protocol);
         if (nodes < 1 || nodes > 63) {
             throw ConfigRefused.usage("a cluster of " + nodes + " nodes", "1 to 63 nodes");
         }
@@ -215,12 +213,7 @@ public record ClusterInit(
                     "base port " + basePort + " leaves no room for the ports of all nodes",
                     "a port from 1 to " + (65_535 - 10 * nodes));
         }
-        for (String key : List.of("listen", "http.listen")) {
-            String address = settingsOf(ConfigKey.Scope.NODE).get(key);
-            if (address != null && HostAddress.parse(address, -1).port() >= 0) {
-                throw ConfigRefused.usage(key + " = '" + address + "' has a port", "a host alone, and --base-port");
-            }
-        }
+        InitialSettings.requireHostsWithoutPorts(settingsOf(ConfigKey.Scope.NODE), "--base-port");
         if (settingsOf(ConfigKey.Scope.CLUSTER).containsKey(RestoreFloor.KEY)) {
             throw ConfigRefused.usage(RestoreFloor.KEY + " cannot be set", "--floor of restore or recover");
         }

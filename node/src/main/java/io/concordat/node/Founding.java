@@ -1,10 +1,10 @@
 package io.concordat.node;
 
-import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.node.internal.founding.AdministratorDirectory;
 import io.concordat.node.internal.founding.FounderDirectory;
 import io.concordat.node.internal.founding.FoundingTerms;
+import io.concordat.node.internal.founding.PartyDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -14,12 +14,13 @@ import java.util.Map;
 /**
  * Founds a cluster among parties that do not trust each other. No private key leaves its machine, and there is no
  * shared secret. Each party {@linkplain #prepare prepares} its directory and publishes the returned line. With all
- * lines, each compares the {@link #fingerprint} with the others, and calls {@link #found}. The result is an ordinary
+ * lines, each calls {@link #check}, compares the {@link #fingerprint} with the others, and calls {@link #found}. The result is an ordinary
  * directory for {@link io.concordat.Concordat#node}.
  *
  * <p>A line does not prove who has written it, so exchange lines and fingerprints over an authentic channel. All
  * parties trust the administrator, who can change the members. Every call may be repeated, also after a crash.
- * Wrong lines, settings and directories are refused with {@link IllegalArgumentException}. Immutable.
+ * Wrong lines, settings and directories are refused with {@link IllegalArgumentException}, and foreign content of
+ * {@code data} with an {@link IOException}. Immutable.
  */
 public final class Founding {
     private final FoundingTerms terms;
@@ -28,11 +29,11 @@ public final class Founding {
     public enum Result {
         /** The directory now belongs to the cluster. */
         FOUNDED,
-        /** The directory belonged to this cluster already. */
+        /** The directory belonged to this cluster already. Its {@code node.toml} stays as it is. */
         UNCHANGED,
         /**
          * The directory now belongs to the cluster, but its data did not contain the nonce. The member may have voted
-         * before, so without data it starts as after a lost disk, and recovers from the others.
+         * before, so without data it starts as after a lost disk, and recovers if the others are a quorum.
          */
         WITHOUT_NONCE
     }
@@ -75,26 +76,27 @@ public final class Founding {
         return terms.members();
     }
 
-    /** Refuses terms with which no cluster could start, as {@link #found} would. Writes nothing. */
-    public void check() {
-        ClusterFile unused = checked(terms::first);
+    /**
+     * Returns or throws what {@link #found} would, and writes nothing. Call it before you confirm the fingerprint,
+     * because equal fingerprints do not show that your own line is among the lines.
+     */
+    public Result check(Path directory) throws IOException {
+        return checked(() -> {
+            PartyDirectory party = PartyDirectory.of(directory);
+            return party.isFounded(terms) ? Result.UNCHANGED : result(party.check(terms));
+        });
     }
 
     /** Finishes the prepared directory of a founder or of the administrator. Contacts no other party. */
     public Result found(Path directory) throws IOException {
-        return checked(() -> finish(directory));
+        return checked(() -> {
+            PartyDirectory party = PartyDirectory.of(directory);
+            return party.isFounded(terms) ? Result.UNCHANGED : result(party.found(terms));
+        });
     }
 
-    private Result finish(Path directory) throws IOException {
-        AdministratorDirectory administrator = new AdministratorDirectory(directory);
-        if (administrator.isPrepared()) {
-            return administrator.found(terms) ? Result.FOUNDED : Result.UNCHANGED;
-        }
-        FounderDirectory founder = new FounderDirectory(directory);
-        if (founder.isFounded(terms)) {
-            return Result.UNCHANGED;
-        }
-        return founder.found(terms) ? Result.FOUNDED : Result.WITHOUT_NONCE;
+    private static Result result(boolean fresh) {
+        return fresh ? Result.FOUNDED : Result.WITHOUT_NONCE;
     }
 
     private interface Step<T, E extends Exception> {

@@ -219,6 +219,7 @@ class FoundingTest {
     @Test
     void aChangedOrWrongLineIsRefused() throws IOException {
         assertThatThrownBy(() -> withLast(lines.get(3).replace(" d=", " e="))).hasMessageContaining("signature");
+        assertThatThrownBy(() -> withLast("")).hasMessageContaining("text 4 in the list");
         for (String text :
                 List.of("", admin, lines.get(3).substring(0, 200), Files.readString(a.resolve("node.key")))) {
             assertThatThrownBy(() -> withLast(text))
@@ -228,8 +229,30 @@ class FoundingTest {
     }
 
     @Test
+    void aCheckTellsEachPartyWhetherItsOwnLineWasReplaced() throws IOException {
+        Founding otherFounder = withLast(Founding.prepare(root.resolve("e"), "d=127.0.0.1:1"));
+        Founding otherAdmin = new Founding("pbft", lines, Founding.prepareAdministrator(root.resolve("x")), SETTINGS);
+
+        assertThatThrownBy(() -> otherFounder.check(root.resolve("d"))).hasMessageContaining("none of the lines");
+        assertThatThrownBy(() -> otherAdmin.check(root.resolve("ops"))).hasMessageContaining("does not have the key");
+        assertThat(otherFounder.check(a)).isEqualTo(Result.FOUNDED);
+        assertThat(with(SETTINGS).found(a)).isEqualTo(Result.FOUNDED);
+        assertThat(with(SETTINGS).check(a)).isEqualTo(Result.UNCHANGED);
+    }
+
+    @Test
+    void aLineThatItsFounderHasCorrectedIsRefused() throws IOException {
+        Path d = root.resolve("d");
+        String corrected = Founding.prepare(d, "d=127.0.0.1:1");
+
+        assertThatThrownBy(() -> with(SETTINGS).found(d)).hasMessageContaining("is outdated");
+        assertThat(withLast(corrected).found(d)).isEqualTo(Result.FOUNDED);
+    }
+
+    @Test
     void aRefusalLeavesTheNonceUnused() throws IOException {
         assertThatThrownBy(() -> with(Map.of("tls", "false"))).hasMessageContaining("TLS");
+        assertThatThrownBy(() -> with(Map.of("listen", "127.0.0.1:1"))).hasMessageContaining("has a port");
         assertThatThrownBy(() -> with(Map.of("protocol", "raft"))).hasMessageContaining("pbft and as raft");
         assertThatThrownBy(() -> with(Map.of("limits.state-bytes", "8GiB", "jvm.heap", "512MiB"))
                         .found(a))

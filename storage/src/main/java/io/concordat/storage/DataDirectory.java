@@ -83,7 +83,14 @@ public final class DataDirectory implements AutoCloseable {
         if (isFresh(path, nonce, Identity.PREPARED)) {
             new Identity(cluster, node, true).write(file);
         }
-        return Files.exists(file) && identity(path, cluster, node).fresh();
+        return wouldRedeem(path, nonce, cluster, node);
+    }
+
+    /** What {@link #redeem} would return or throw. Writes nothing. */
+    public static boolean wouldRedeem(Path path, Bytes nonce, Bytes cluster, int node) throws IOException {
+        return isFresh(path, nonce, Identity.PREPARED)
+                || (Files.exists(path.resolve("IDENTITY"))
+                        && identity(path, cluster, node).fresh());
     }
 
     /** Locks a directory that is not created yet, as {@link #open} does. */

@@ -74,7 +74,7 @@ public final class FoundCommand extends ResultCommand {
 
     @Option(
             names = "--dry-run",
-            description = "Check the lines and settings, print the fingerprint, and write nothing.")
+            description = "Check DIR, lines and settings, print the fingerprint, and write nothing.")
     private boolean dryRun;
 
     @Override
@@ -85,12 +85,13 @@ public final class FoundCommand extends ResultCommand {
         }
         groups.forEach(group -> settings.merge("groups", group, (given, more) -> given + "," + more));
         Founding founding = new Founding(protocol, lines, read(admin), settings);
-        String result = "checked";
-        if (dryRun) {
-            founding.check();
-        } else {
-            result = found(founding);
+        Founding.Result outcome = dryRun ? founding.check(directory) : founding.found(directory);
+        if (outcome == Founding.Result.WITHOUT_NONCE) {
+            Output.say("WARNING: the data of " + directory + " lacks the nonce of its line. Without data, this"
+                    + " member starts as after a lost disk, and votes only when it has recovered from the others."
+                    + " If no party has founded yet, prepare a new directory instead.");
         }
+        String result = dryRun ? "checked" : nameOf(outcome);
         String advice = GroupSize.advice(protocol, lines.size());
         if (!advice.isEmpty()) {
             Output.say("note: " + advice + ".");
@@ -102,15 +103,11 @@ public final class FoundCommand extends ResultCommand {
         return 0;
     }
 
-    private String found(Founding founding) throws IOException {
-        return switch (founding.found(directory)) {
+    private static String nameOf(Founding.Result outcome) {
+        return switch (outcome) {
             case FOUNDED -> "founded";
             case UNCHANGED -> "unchanged";
-            case WITHOUT_NONCE -> {
-                Output.say("WARNING: the data of " + directory + " lacks the nonce of its line. Without data, this"
-                        + " member starts as after a lost disk, and votes only when it has recovered from the others.");
-                yield "without-nonce";
-            }
+            case WITHOUT_NONCE -> "without-nonce";
         };
     }
 

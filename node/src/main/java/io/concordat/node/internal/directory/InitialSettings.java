@@ -5,6 +5,7 @@ import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.files.HostAddress;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.MachineCatalog;
 import java.util.List;
@@ -33,5 +34,15 @@ public record InitialSettings(List<GroupEntry> groups, Settings agreed) {
         ConfigurationChecks.ofGroupLimits(
                 agreed, groups.stream().map(GroupEntry::name).toList());
         return new InitialSettings(groups, agreed);
+    }
+
+    /** {@code port} says where the port of a node is given instead. Throws {@link ConfigRefused}. */
+    public static void requireHostsWithoutPorts(Map<String, String> own, String port) {
+        for (String key : List.of("listen", "http.listen")) {
+            String address = own.get(key);
+            if (address != null && HostAddress.parse(address, -1).port() >= 0) {
+                throw ConfigRefused.usage(key + " = '" + address + "' has a port", "a host alone, and " + port);
+            }
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.concordat.node.internal.founding;
 
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
 import io.concordat.node.internal.directory.NewHome;
@@ -13,8 +14,8 @@ import java.util.List;
 import java.util.Set;
 
 /** The directory of the first administrator, who needs no nonce because it never votes. */
-public record AdministratorDirectory(Path path) {
-    public boolean isPrepared() {
+public record AdministratorDirectory(Path path) implements PartyDirectory {
+    boolean isPrepared() {
         return Files.exists(identity()) && Files.notExists(path.resolve(NodeFile.KEY_FILE));
     }
 
@@ -27,19 +28,31 @@ public record AdministratorDirectory(Path path) {
         return SignedLine.write(SignedLine.ADMINISTRATOR, List.of(), PartyFiles.clientKey(identity(), true));
     }
 
-    /** Returns false if the directory has the cluster already. */
+    @Override
+    public boolean isFounded(FoundingTerms terms) {
+        return PartyFiles.hasCluster(path, terms);
+    }
+
+    @Override
     public boolean found(FoundingTerms terms) throws IOException {
-        if (PartyFiles.hasCluster(path, terms)) {
-            return false;
-        }
+        new NewHome(path, first(terms)).write();
+        return true;
+    }
+
+    @Override
+    public boolean check(FoundingTerms terms) {
+        first(terms);
+        return true;
+    }
+
+    private ClusterFile first(FoundingTerms terms) {
         if (!ClientFile.read(identity()).key().publicKey().equals(terms.administrator())) {
             throw new ConfigRefused(
                     ErrorCode.WRONG_IDENTITY,
                     "the administrator's line does not have the key in " + identity(),
                     "the line that prepare prints for this directory");
         }
-        new NewHome(path, terms.first()).write();
-        return true;
+        return terms.first();
     }
 
     private Path identity() {

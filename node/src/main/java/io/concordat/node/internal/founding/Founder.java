@@ -14,8 +14,8 @@ import java.util.List;
 record Founder(Peer peer, int revision, Bytes nonce, Bytes programKey, Bytes key) {
     private static final List<String> FIELDS = List.of("[!-~]{1,400}", "\\d{1,9}", "[0-9a-f]{32}", "[0-9a-f]{64}");
 
-    static Founder read(String text) {
-        SignedLine line = SignedLine.read(text, SignedLine.FOUNDER, FIELDS);
+    static Founder read(String text, String source) {
+        SignedLine line = SignedLine.read(text, source, SignedLine.FOUNDER, FIELDS);
         List<String> fields = line.fields();
         return new Founder(
                 parsePeer(fields.get(0)),

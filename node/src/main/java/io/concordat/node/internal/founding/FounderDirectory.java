@@ -24,7 +24,7 @@ import java.util.Set;
  * the nonce, which is stored with the data, shows that the keys have never voted there. Both steps can be repeated
  * after a crash. Methods refuse with {@link ConfigRefused}.
  */
-public final class FounderDirectory {
+public final class FounderDirectory implements PartyDirectory {
     private static final String LINE = "founder.txt";
     private static final Set<String> PREPARED = Set.of(LINE, NodeFile.KEY_FILE, ClientFile.NAME, NodeFile.DATA);
 
@@ -40,7 +40,7 @@ public final class FounderDirectory {
     public String prepare(String member) throws IOException {
         Peer peer = Founder.parsePeer(member);
         if (has(LINE) && has(ClusterFile.NAME)) {
-            Peer founded = Founder.read(line()).peer();
+            Peer founded = published().peer();
             if (!founded.equals(peer)) {
                 throw ConfigRefused.usage(
                         home + " has founded a cluster as " + founded,
@@ -52,7 +52,7 @@ public final class FounderDirectory {
         AutoCloseable lock = DataDirectory.reserve(data);
         try {
             // The others may have founded with the published nonce, so it stays in the line if the data is lost.
-            Bytes nonce = has(LINE) ? Founder.read(line()).nonce() : DataDirectory.prepare(data);
+            Bytes nonce = has(LINE) ? published().nonce() : DataDirectory.prepare(data);
             if (!has(NodeFile.KEY_FILE)) {
                 DurableFiles.replaceSecret(
                         home.resolve(NodeFile.KEY_FILE),
@@ -69,25 +69,15 @@ public final class FounderDirectory {
         }
     }
 
-    /** Whether it is a finished directory of this cluster. Takes no lock, because its node may run. */
+    @Override
     public boolean isFounded(FoundingTerms terms) {
         return PartyFiles.hasCluster(home, terms) && has(NodeFile.NAME);
     }
 
-    /** Returns whether the member begins fresh. */
+    @Override
     public boolean found(FoundingTerms terms) throws IOException {
         ClusterFile first = terms.first();
-        if (!has(NodeFile.KEY_FILE)) {
-            throw ConfigRefused.usage(
-                    home + " has no key of a founder or an administrator", "the directory that was given to prepare");
-        }
-        int node = terms.founders().stream().map(Founder::key).toList().indexOf(key().publicKey()) + 1;
-        if (node == 0) {
-            throw new ConfigRefused(
-                    ErrorCode.WRONG_IDENTITY,
-                    "none of the lines has the key of " + home,
-                    "the lines of all founders, including " + home.resolve(LINE));
-        }
+        int node = numberIn(terms);
         AutoCloseable lock = DataDirectory.reserve(data);
         try {
             boolean fresh =
@@ -99,6 +89,39 @@ public final class FounderDirectory {
         } finally {
             NodeShutdown.closeEach(lock);
         }
+    }
+
+    @Override
+    public boolean check(FoundingTerms terms) throws IOException {
+        ClusterFile first = terms.first();
+        int node = numberIn(terms);
+        return DataDirectory.wouldRedeem(data, terms.founders().get(node - 1).nonce(), first.id(), node);
+    }
+
+    private int numberIn(FoundingTerms terms) throws IOException {
+        if (!has(NodeFile.KEY_FILE)) {
+            throw ConfigRefused.usage(
+                    home + " has no key of a founder or an administrator", "the directory that was given to prepare");
+        }
+        int node = terms.founders().stream().map(Founder::key).toList().indexOf(key().publicKey()) + 1;
+        if (node == 0) {
+            throw new ConfigRefused(
+                    ErrorCode.WRONG_IDENTITY,
+                    "none of the lines has the key of " + home,
+                    "the lines of all founders, including " + home.resolve(LINE));
+        }
+        Peer given = terms.founders().get(node - 1).peer();
+        if (has(LINE) && !given.equals(published().peer())) {
+            throw ConfigRefused.usage(
+                    "the line of " + given + " is outdated: " + home + " was prepared again as "
+                            + published().peer(),
+                    "the line in " + home.resolve(LINE) + " at all parties, or prepare again as " + given);
+        }
+        return node;
+    }
+
+    private Founder published() throws IOException {
+        return Founder.read(line(), home.resolve(LINE).toString());
     }
 
     private boolean has(String name) {

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -51,11 +52,13 @@ public final class FoundingTerms {
             throw ConfigRefused.usage("a cluster of " + lines.size() + " founders", "1 to " + MOST_FOUNDERS);
         }
         this.protocol = Protocols.named(ClusterFile.protocolName(protocol)).name();
-        this.founders = lines.stream()
-                .map(Founder::read)
+        List<String> given = List.copyOf(lines);
+        this.founders = IntStream.range(0, given.size())
+                .mapToObj(i -> Founder.read(given.get(i), "text " + (i + 1) + " in the list of founders"))
                 .sorted(Comparator.comparing(Founder::name))
                 .toList();
-        this.administrator = SignedLine.read(administrator, SignedLine.ADMINISTRATOR, List.of())
+        this.administrator = SignedLine.read(
+                        administrator, "the administrator's text", SignedLine.ADMINISTRATOR, List.of())
                 .key();
         settings.forEach((name, value) -> {
             ConfigKey key = ConfigKeys.named(name.strip());
@@ -92,6 +95,7 @@ public final class FoundingTerms {
     }
 
     private void checkSettings() {
+        InitialSettings.requireHostsWithoutPorts(own, "the port in the founder's line");
         Settings chosen = Settings.of(agreed);
         if (!chosen.flag("tls", true) || !chosen.flag("signatures", true)) {
             throw ConfigRefused.usage(

@@ -31,14 +31,15 @@ record SignedLine(List<String> fields, Bytes key) {
     /**
      * Accepts any white space between the words, because mail programs wrap lines. Throws {@link ConfigRefused}.
      *
+     * @param source names the text in a refusal
      * @param patterns a regular expression for each field
      */
-    static SignedLine read(String text, String kind, List<String> patterns) {
+    static SignedLine read(String text, String source, String kind, List<String> patterns) {
         String line = SavedText.withoutMarks(text).replaceAll("[\\s\\h]+", " ").strip();
         String ofFields = patterns.stream().map(pattern -> " " + pattern).collect(Collectors.joining());
         if (!line.matches(kind + ofFields + " [0-9a-f]{64} [0-9a-f]{128}")) {
             throw ConfigRefused.usage(
-                    shown(line) + " is not exactly one whole line of the kind " + kind,
+                    shown(line, source) + " is not exactly one whole line of the kind " + kind,
                     "what prepare has printed for one " + (kind.equals(FOUNDER) ? "founder" : "administrator"));
         }
         List<String> words = List.of(line.split(" "));
@@ -47,7 +48,7 @@ record SignedLine(List<String> fields, Bytes key) {
         if (!new Verifier.Ed25519Verifier()
                 .verify(key, joined(words.subList(0, last)), Bytes.fromHex(words.get(last)))) {
             throw ConfigRefused.usage(
-                    shown(line) + " was changed: its signature is invalid", "a new copy from its author");
+                    shown(line, source) + " was changed: its signature is invalid", "a new copy from its author");
         }
         return new SignedLine(words.subList(1, last - 1), key);
     }
@@ -57,9 +58,9 @@ record SignedLine(List<String> fields, Bytes key) {
     }
 
     /** Other text may be a private key that was passed by mistake. */
-    private static String shown(String line) {
+    private static String shown(String line, String source) {
         return line.startsWith("concordat-")
                 ? "'" + line.substring(0, Math.min(line.length(), SHOWN)).replaceAll("[^ -~]", "?") + "…'"
-                : "a given text";
+                : source;
     }
 }
