@@ -88,7 +88,7 @@ class RemovedGroupDataTest {
             stores.get("n1/goes").failsToDelete = true;
 
             cluster.admin.removeGroups(List.of("again", "goes"));
-            cluster.admin.createGroups("tenant", List.of("again"));
+            cluster.admin.createGroups("tenant", List.of("again", "twin"));
             assertThatThrownBy(() -> count(old)).hasMessageContaining("'again' was removed");
             assertThat(count(client.group("again"))).isEqualTo(1);
             assertThat(count(client.group("stays"))).isEqualTo(2);
@@ -105,7 +105,14 @@ class RemovedGroupDataTest {
                     return !cluster.failures.isEmpty()
                             || (cluster.running.get(3).status("main").term() >>> 32 == 3 && status.leader() != 0);
                 });
+                count(client.group("twin"));
+                eventually(
+                        "a group of the same change runs",
+                        () -> !cluster.failures.isEmpty()
+                                || (stores.containsKey("n3/twin")
+                                        && !stores.get("n3/twin").value.isEmpty()));
                 assertThat(cluster.failures).isEmpty();
+                assertThat(stores.get("n3/again").usedDuringDeletion).isFalse();
             } finally {
                 slowDeletion.complete(null);
             }
@@ -115,7 +122,8 @@ class RemovedGroupDataTest {
             assertThat(count(client.group("again"))).isEqualTo(2);
             for (int node = 1; node <= 3; node++) {
                 Path directory = cluster.home(node);
-                eventually("only the present groups have files", () -> hasFilesOf(directory, Set.of("0", "1", "4")));
+                eventually(
+                        "only the present groups have files", () -> hasFilesOf(directory, Set.of("0", "1", "4", "5")));
                 String key = "n" + node + "/again";
                 eventually(
                         "the new group has the store",
@@ -129,7 +137,7 @@ class RemovedGroupDataTest {
                 try (StoppedDirectory data =
                                 new StoppedDirectory(cluster.home(node).resolve(NodeFile.DATA));
                         Disk disk = data.read(id, node)) {
-                    assertThat(StoredGroups.in(disk.store())).containsExactly(0, 1, 4);
+                    assertThat(StoredGroups.in(disk.store())).containsExactly(0, 1, 4, 5);
                 }
             }
             assertThat(cluster.failures).isEmpty();

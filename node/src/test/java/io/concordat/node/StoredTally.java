@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** Counts commands in a durable store. */
@@ -41,10 +42,18 @@ record StoredTally(Supplier<Store> store) implements StateMachine {
         volatile Bytes value = Bytes.EMPTY;
         volatile boolean failsToDelete;
         volatile CompletableFuture<Void> mayDelete = CompletableFuture.completedFuture(null);
+        final AtomicInteger deleting = new AtomicInteger();
+        volatile boolean usedDuringDeletion;
         private final Runnable whenRemoved;
 
         Store(Runnable whenRemoved) {
             this.whenRemoved = whenRemoved;
+        }
+
+        private void noteUse() {
+            if (deleting.get() > 0) {
+                usedDuringDeletion = true;
+            }
         }
 
         private static Summary of(Bytes content) {
@@ -53,6 +62,7 @@ record StoredTally(Supplier<Store> store) implements StateMachine {
 
         @Override
         public Summary summary() {
+            noteUse();
             return of(value);
         }
 
@@ -89,7 +99,10 @@ record StoredTally(Supplier<Store> store) implements StateMachine {
             if (failsToDelete) {
                 throw new IOException("it cannot delete");
             }
+            noteUse();
+            deleting.incrementAndGet();
             mayDelete.join();
+            deleting.decrementAndGet();
             saved.remove(checkpoint);
         }
 

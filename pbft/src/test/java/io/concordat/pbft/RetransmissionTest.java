@@ -95,6 +95,11 @@ class RetransmissionTest {
         group.all.forEach(member -> member.machineBlocked = true);
         request();
         request();
+        group.pass(100);
+        for (TestMember member : group.all) {
+            member.machineBlocked = false;
+            member.step(new Event.Applied(member.applied.size()));
+        }
         group.pass(3_000);
         assertThat(group.sent).noneMatch(flight -> flight.isForward());
         assertThat(group.member(1).applied.stream().flatMap(batch -> batch.bundles().stream()))

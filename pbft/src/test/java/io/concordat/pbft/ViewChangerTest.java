@@ -146,6 +146,9 @@ class ViewChangerTest {
             group.pass(50);
         }
 
+        assertThat(group.member(1).view())
+                .as("the first view with a correct primary")
+                .isEqualTo(2);
         assertThat(group.member(1).applied.get(1).bundles()).hasSize(1);
         assertThat(group.equal()).isTrue();
     }

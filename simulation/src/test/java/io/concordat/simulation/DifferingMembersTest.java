@@ -3,6 +3,8 @@ package io.concordat.simulation;
 import static io.concordat.simulation.ScriptedChanges.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
@@ -97,26 +99,47 @@ class DifferingMembersTest {
     }
 
     private static ScriptedChanges withTable(SimulationPlan usual, Table table) {
-        SimulationPlan plan = usual.with(copy -> {
+        return ScriptedChanges.withGroups(planWithTable(usual, table), 1);
+    }
+
+    private static SimulationPlan planWithTable(SimulationPlan usual, Table table) {
+        return usual.with(copy -> {
             TableWorkload both = new TableWorkload(table, copy.workload);
             copy.workload = both.workload();
             copy.perMember = both::machinesOfOneMember;
         });
-        return ScriptedChanges.withGroups(plan, 1);
     }
 
-    /** A state that fits into one leaf has only one shape. */
+    /**
+     * A state that fits into one leaf has only one shape. No client uses the table: a removed row is credited to
+     * the client that uses the most, so surplus keys would leave a lasting difference in the contents.
+     */
     private static ScriptedChanges withSeveralLeaves(String protocol, Map<String, String> settings) {
         Table table = new Table(Home.KEYED_STATE, 64, 8, true, 0, Long.MAX_VALUE);
-        return withTable(plan(protocol, plan(protocol).nodes, settings), table);
+        SimulationPlan usual = plan(protocol, plan(protocol).nodes, settings);
+        SimulationPlan plan = planWithTable(usual, table)
+                .with(copy -> copy.workload = new Workload(
+                        copy.workload.machine(),
+                        usual.workload.command(),
+                        usual.workload.query(),
+                        copy.workload.model()));
+        return ScriptedChanges.withGroups(plan, 1);
     }
 
     /** Leaves node 2 with the contents of the others, in a tree of another shape. */
     private static SimulatedNode reshape(ScriptedChanges script) {
         SimulatedNode node = script.cluster.node(2);
-        // At some moments the keys fall near the edge of a leaf, and their removal restores the former shape.
-        script.pass(120);
-        damage(node).inflictPassing(1, () -> true);
+        script.pass(40);
+        // A key after each row of the table. If all are at one place, their removal may restore the former shape.
+        damage(node)
+                .inflictPassing(
+                        1,
+                        row -> new ByteWriter(7)
+                                .raw(Bytes.utf8("mr"))
+                                .u32(row)
+                                .u8(0)
+                                .toBytes(),
+                        () -> true);
         script.until(
                 "the keys are added and removed",
                 () -> !damage(node).pending() && damage(node).present() == 0);

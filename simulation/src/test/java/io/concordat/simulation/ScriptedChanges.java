@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.protocol.ProtocolFactory;
@@ -54,8 +55,10 @@ final class ScriptedChanges {
         until("a command is executed", () -> cluster.invariants.execution.clusterTime() > 0);
     }
 
+    /** In the newest revision, so that what a test shows does not depend on the one that a seed happens to choose. */
     static ScriptedChanges withGroups(SimulationPlan plan, int groups) {
-        return new ScriptedChanges(plan, cluster -> cluster.changes.groups() == groups);
+        return new ScriptedChanges(
+                plan, cluster -> cluster.changes.groups() == groups && cluster.changes.revision() == Revisions.NEWEST);
     }
 
     static SimulationPlan plan(String protocol, int nodes, Map<String, String> settings) {

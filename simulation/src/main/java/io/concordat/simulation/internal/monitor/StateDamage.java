@@ -2,9 +2,11 @@ package io.concordat.simulation.internal.monitor;
 
 import io.concordat.api.Command;
 import io.concordat.api.KeyedState;
+import io.concordat.bytes.Bytes;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.StateInvariants;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +45,13 @@ public final class StateDamage {
 
     /** As {@link #inflict}, with {@link SurplusKeys}. When {@code removalDue}, they and the number are removed. */
     public void inflictPassing(long damage, BooleanSupplier removalDue) {
+        inflictPassing(damage, number -> Bytes.utf8("last surplus " + number), removalDue);
+    }
+
+    /** {@code keys} gives the surplus key with each number. The machine must not read them. */
+    public void inflictPassing(long damage, IntFunction<Bytes> keys, BooleanSupplier removalDue) {
         pending = damage;
-        surplus = new SurplusKeys(removalDue);
+        surplus = new SurplusKeys(keys, removalDue);
     }
 
     /** What to store for the command at {@code order}, in place of {@code before}. */
