@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows: every planted bug is caught by the test or the simulation that it names; takes about half an hour
+# Shows: every planted bug is caught by the test or the simulation that it names; takes over an hour
 # Scale: 1
 #
 # BUGS selects ids or modules, such as BUGS="raft E01". A simulation gets up to 1,000 seeds.

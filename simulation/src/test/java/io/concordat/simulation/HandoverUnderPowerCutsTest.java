@@ -47,7 +47,8 @@ class HandoverUnderPowerCutsTest {
     /** The disk had no room for the base of the new epoch, and a start must write it. */
     @Test
     void aNodeAtItsDiskReserveStartsAfterAHandover() {
-        ScriptedChanges script = traced(plan("raft"));
+        // The leader must keep its log, because a full disk takes no snapshot.
+        ScriptedChanges script = traced(plan("raft", 3, Map.of("snapshot.every-commands", "1000000")));
         List<SimulatedNode> low = new ArrayList<>();
         script.atFirst(HandoverStep.SIGNING, node -> {
             node.disk.faults().low = true;
