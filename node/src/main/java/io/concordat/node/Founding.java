@@ -14,8 +14,8 @@ import java.util.Map;
 /**
  * Founds a cluster among parties that do not trust each other. No private key leaves its machine, and there is no
  * shared secret. Each party {@linkplain #prepare prepares} its directory and publishes the returned line. With all
- * lines, each calls {@link #check}, compares the {@link #fingerprint} with the others, and calls {@link #found}. The result is an ordinary
- * directory for {@link io.concordat.Concordat#node}.
+ * lines, each calls {@link #check}, compares the {@link #fingerprint} with the others, and calls {@link #found}. The
+ * result is an ordinary directory for {@link io.concordat.Concordat#node}.
  *
  * <p>A line does not prove who has written it, so exchange lines and fingerprints over an authentic channel. All
  * parties trust the administrator, who can change the members. Every call may be repeated, also after a crash.
