@@ -102,7 +102,10 @@ public final class Churn {
         for (List<String> some : parts(tenants, 2)) {
             withoutALeader(() -> repeated(() -> admin.removeGroups(some)));
         }
+        // A removal leaves the logs of the other tenants alone. Two snapshots drop them, so that they do not count.
+        admin.saveSnapshots();
         endLoad();
+        admin.saveSnapshots();
         checkJobs();
         footprints("after");
         readWithoutVoters();
