@@ -256,7 +256,9 @@ public final class PeerLink {
                     ErrorCode.MALFORMED,
                     "node " + endpoint.self() + " must dial node " + node + ", not the other way round");
         }
-        PeerHello facts = hello();
+        // Before join, which checks the newest epoch. An answer from a still later one could make the dialler close a
+        // link that is connected here, and that would look like the end of its process.
+        Hello answer = endpoint.hello(ConnectionRole.PEER, node, lane, hello.attempt(), hello());
         LaneChannel channel;
         synchronized (lock) {
             boolean sameIncarnation = hello.facts().incarnation() == acceptedIncarnation;
@@ -282,10 +284,7 @@ public final class PeerLink {
             }
         }
         // After join: the dialler must not be connected before this side is.
-        Endpoint.write(
-                ctx.channel(),
-                endpoint.hello(ConnectionRole.PEER, node, lane, hello.attempt(), facts)
-                        .toFrame());
+        Endpoint.write(ctx.channel(), answer.toFrame());
         return null;
     }
 
