@@ -43,6 +43,16 @@ class BusySeedsTest {
         PBFT.faults("slow-cpu").time(Duration.ofSeconds(6)).seeds(8, 8).run().orThrow();
     }
 
+    /** Seed 418 is mild and has four groups. */
+    @Test
+    void groupsWithOnePrimaryKeepTheirViewsOnSlowMachines() {
+        PBFT.faults("slow-cpu")
+                .time(Duration.ofSeconds(6))
+                .seeds(418, 418)
+                .run()
+                .orThrow();
+    }
+
     @Tag("nightly")
     @Test
     void bothProtocolsMakeProgressUnderLoadAndAllFaults() {
