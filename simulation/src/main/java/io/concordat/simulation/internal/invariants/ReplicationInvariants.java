@@ -34,6 +34,9 @@ public final class ReplicationInvariants {
     private final TreeMap<Long, Integer> leaders = new TreeMap<>();
     private final Map<Long, List<Known>> entries = new HashMap<>();
     private final EntryTable committed = new EntryTable();
+    /** The highest index by the term that committed it, which may be later than the term of the entry. */
+    private final TreeMap<Long, Long> lastCommittedIn = new TreeMap<>();
+
     private final TreeMap<Integer, EntryTable> synced = new TreeMap<>();
     /** Only looked up. */
     private final Map<Ballot, Object> ballots = new HashMap<>();
@@ -106,10 +109,7 @@ public final class ReplicationInvariants {
 
     /** Leader completeness (Raft §5.4): the {@code log} of a new leader holds everything committed in earlier terms. */
     public void elected(int node, long term, EntryTable log) {
-        long last = committed.lastIndex();
-        while (last > committed.base() && committed.termAt(last) >= term) {
-            last--;
-        }
+        long last = lastCommittedIn.headMap(term).values().stream().reduce(committed.base(), Math::max);
         long index = Math.max(last, log.base()); // A snapshot of this history holds the entries before it.
         Hash expected = committed.hashAt(index);
         checks.require(
@@ -136,10 +136,11 @@ public final class ReplicationInvariants {
     }
 
     /** State machine safety (Raft §5.4.3): all replicas commit the same entry at an index. */
-    public void committed(int node, long index, long term, Hash hash) {
+    public void committed(int node, long currentTerm, long index, long term, Hash hash) {
         Hash known = committed.hashAt(index);
         if (known == null) {
             committed.put(index, term, hash);
+            lastCommittedIn.put(Math.max(currentTerm, term), index);
         }
         checks.require(
                 known == null || known.equals(hash),

@@ -402,7 +402,7 @@ public final class ReplicaMonitor implements DiskImage.Listener {
     private void applies(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
             long index = entry.index();
-            replication().committed(node, index, entry.term(), entry.hash());
+            replication().committed(node, term, index, entry.term(), entry.hash());
             if (correct() && world.decisions.committed(group, epoch, entry)) {
                 invariants.execution.epochEnded(index);
             }

@@ -156,10 +156,10 @@ class InvariantsTest {
 
     @Test
     void twoEntriesCommittedAtOneIndex() {
-        replication.committed(1, 1, 1, A);
-        replication.committed(2, 1, 1, A);
+        replication.committed(1, 1, 1, 1, A);
+        replication.committed(2, 1, 1, 1, A);
         kept();
-        replication.committed(3, 1, 2, B);
+        replication.committed(3, 2, 1, 2, B);
         broken("committed-forever");
     }
 
@@ -180,7 +180,7 @@ class InvariantsTest {
 
     @Test
     void aLeaderWithoutACommittedEntry() {
-        replication.committed(1, 1, 1, A);
+        replication.committed(1, 1, 1, 1, A);
         EntryTable log = new EntryTable();
         replication.elected(2, 1, log);
         log.put(1, 1, A);
@@ -188,6 +188,15 @@ class InvariantsTest {
         kept();
         log.put(1, 1, B);
         replication.elected(3, 3, log);
+        broken("leader-completeness");
+    }
+
+    @Test
+    void aLeaderElectedByLateVotesMayLackWhatALaterTermHasCommitted() {
+        replication.committed(1, 3, 1, 1, A);
+        replication.elected(2, 2, new EntryTable());
+        kept();
+        replication.elected(2, 4, new EntryTable());
         broken("leader-completeness");
     }
 

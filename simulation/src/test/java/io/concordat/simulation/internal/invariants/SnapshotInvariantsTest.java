@@ -37,7 +37,7 @@ class SnapshotInvariantsTest {
     private ReplicationInvariants historyOfTen(ProtocolFactory protocol) {
         ReplicationInvariants replication = new ReplicationInvariants(checks, 4, protocol.promises());
         for (long index = 1; index <= 10; index++) {
-            replication.committed(1, index, 1, entry(index));
+            replication.committed(1, 1, index, 1, entry(index));
         }
         return replication;
     }
