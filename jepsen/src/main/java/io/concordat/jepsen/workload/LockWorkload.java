@@ -234,7 +234,9 @@ public final class LockWorkload implements ClusterWorkload {
 
         private void release(OperationRecorder recorder, int lock, Object value, CertainHold hold) {
             boolean holds = hold.check();
-            OperationRecorder.Open release = recorder.invokeAt(hold.until(), "release", (long) lock, value);
+            // A client that a nemesis closes reports its locks as lost, and releases them before their leases end.
+            long until = locks.isClosed() ? hold.checked : hold.until();
+            OperationRecorder.Open release = recorder.invokeAt(until, "release", (long) lock, value);
             if (holds && hold.lock.release()) {
                 release.ok(value);
             } else {
