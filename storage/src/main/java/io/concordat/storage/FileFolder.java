@@ -6,14 +6,16 @@ import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.internal.legacy.FormatOneText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -150,6 +152,10 @@ final class FileFolder implements SnapshotFolder {
         force(directory.resolve(name));
     }
 
+    Optional<String> failure() {
+        return Optional.ofNullable(failure);
+    }
+
     private void mustBeSound() throws IOException {
         if (failure != null) {
             throw new IOException(failure);
@@ -161,7 +167,8 @@ final class FileFolder implements SnapshotFolder {
         if (sync) {
             try {
                 DurableFiles.sync(path);
-            } catch (NoSuchFileException e) {
+            } catch (FileSystemException | ClosedChannelException e) {
+                // The file could not be opened, or the thread was interrupted. The disk has reported no loss.
                 throw e;
             } catch (IOException e) {
                 // A second try would succeed on pages that the kernel has already dropped.

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -177,6 +178,13 @@ public final class RocksDisk implements Disk {
         return space.isShort();
     }
 
+    @Override
+    public Optional<String> failure() {
+        return folders.values().stream()
+                .flatMap(folder -> folder.failure().stream())
+                .findFirst();
+    }
+
     /**
      * Closes everything and seals the directory. There is no seal after a failed write, because the content is not
      * known then, nor over an {@code IDENTITY} that was replaced.
@@ -211,7 +219,7 @@ public final class RocksDisk implements Disk {
             syncs.close();
             // An interrupt would close the channels that the last syncs and the seal need.
             interrupted = Thread.interrupted();
-            boolean healthy = seal && store.healthy() && identityIntact();
+            boolean healthy = seal && store.healthy() && failure().isEmpty() && identityIntact();
             for (FileSlots open : slots.values()) {
                 healthy &= open.healthy();
                 open.close();

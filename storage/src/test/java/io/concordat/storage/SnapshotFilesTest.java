@@ -30,6 +30,8 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots on real files: they come back as they were, and what changed is found and named. */
@@ -161,6 +163,25 @@ class SnapshotFilesTest {
             assertThat(disk.shortOfSpace()).isFalse();
             assertThatThrownBy(() -> disk.snapshots(0).write("chunk", Bytes.utf8("content")))
                     .hasMessageContaining("reserve");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aFailedSyncFailsTheDiskButAFileThatCannotBeOpenedDoesNot() throws Exception {
+        Path data = temporary.resolve("data");
+        DataDirectory.create(data, StoredNode.CLUSTER, 1);
+        try (RocksDisk disk = RocksDisk.open(DataDirectory.open(data, StoredNode.CLUSTER, 1), true)) {
+            SnapshotFolder folder = disk.snapshots(0);
+            Files.createSymbolicLink(data.resolve("snapshots/0/cycle"), Path.of("cycle"));
+            // Linux opens this device, and refuses to sync it.
+            Files.createSymbolicLink(data.resolve("snapshots/0/device"), Path.of("/dev/null"));
+
+            assertThatThrownBy(() -> folder.sync("cycle")).isInstanceOf(IOException.class);
+            assertThat(disk.failure()).isEmpty();
+
+            assertThatThrownBy(() -> folder.sync("device")).isInstanceOf(IOException.class);
+            assertThat(disk.failure().orElseThrow()).contains("a sync of", "snapshots/0");
         }
     }
 

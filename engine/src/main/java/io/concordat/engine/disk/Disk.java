@@ -1,6 +1,7 @@
 package io.concordat.engine.disk;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -31,6 +32,11 @@ public interface Disk extends AutoCloseable {
      */
     default boolean shortOfSpace() throws IOException {
         return false;
+    }
+
+    /** Why the disk cannot be used until it is opened again, such as a snapshot's failed sync. Thread-safe. */
+    default Optional<String> failure() {
+        return Optional.empty();
     }
 
     /** Closes everything; a clean close leaves a seal behind where the disk has one. */

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Checks periodically whether the disk has only its reserve left, and reports changes. A failing file system may
- * answer slowly, so it is asked on a loop that does nothing else.
+ * Checks periodically whether the disk has failed or has only its reserve left, and reports changes. A failing file
+ * system may answer slowly, so it is asked on a loop that does nothing else.
  */
 public final class SpaceWatch {
     private static final Logger LOG = Logs.of(SpaceWatch.class);
@@ -19,14 +19,16 @@ public final class SpaceWatch {
     private final Loop loop;
 
     private final Consumer<Boolean> changed;
+    private final Consumer<String> failed;
     private boolean full;
     private volatile boolean stopped;
 
-    public SpaceWatch(Disk disk, Loop loop, Consumer<Boolean> changed) {
+    public SpaceWatch(Disk disk, Loop loop, Consumer<Boolean> changed, Consumer<String> failed) {
         this.disk = disk;
         this.loop = loop;
 
         this.changed = changed;
+        this.failed = failed;
     }
 
     public void start() {
@@ -41,6 +43,8 @@ public final class SpaceWatch {
         if (stopped) {
             return;
         }
+        // A member that waits for a snapshot writes nothing to its log, so no failed write would stop it.
+        disk.failure().ifPresent(failed);
         boolean now = full;
         try {
             now = disk.shortOfSpace();

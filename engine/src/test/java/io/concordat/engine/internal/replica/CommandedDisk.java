@@ -10,6 +10,7 @@ import io.concordat.engine.disk.SnapshotFolder;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ final class CommandedDisk implements Disk {
     private final Queue<Runnable> held = new ArrayDeque<>();
     private boolean holding;
     private @Nullable String failure;
+    private @Nullable String otherFailure;
     private boolean closed;
 
     CommandedDisk(InMemoryDisk inner) {
@@ -62,6 +64,16 @@ final class CommandedDisk implements Disk {
         while (completeOne()) {
             Thread.onSpinWait();
         }
+    }
+
+    /** Fails outside the log, as when the sync of a snapshot does. */
+    synchronized void failElsewhere(String reason) {
+        otherFailure = reason;
+    }
+
+    @Override
+    public synchronized Optional<String> failure() {
+        return Optional.ofNullable(otherFailure);
     }
 
     synchronized boolean closed() {

@@ -116,6 +116,16 @@ public abstract class ReplicaContract {
     }
 
     @Test
+    void aFailedDiskStopsANodeThatWritesNothingToItsLog() {
+        node.disk.failElsewhere("a snapshot was not synced");
+        long deadline = stage.runtime().clock().monotonicNanos() + 60_000_000_000L;
+        while (node.failures.isEmpty() && stage.runtime().clock().monotonicNanos() - deadline < 0) {
+            stage.settle();
+        }
+        assertThat(node.failures).containsExactly("a snapshot was not synced");
+    }
+
+    @Test
     void nothingIsExecutedOnTheStrengthOfAnOlderWrite() {
         node.disk.hold();
         LogEntry first = genesis(node.main());
