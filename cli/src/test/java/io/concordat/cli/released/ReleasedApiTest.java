@@ -20,7 +20,7 @@ class ReleasedApiTest {
     private static final String MODULE = "module ";
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.2", "0.3", "0.4", "0.5"})
+    @ValueSource(strings = {"0.2", "0.3", "0.4", "0.5", "0.6"})
     void everyReleasedSignatureStillExists(String release) throws IOException {
         Map<String, List<String>> types = stored(release, name -> !name.startsWith(MODULE));
         List<String> breaks = new ArrayList<>();
@@ -36,7 +36,7 @@ class ReleasedApiTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.2", "0.3", "0.4", "0.5"})
+    @ValueSource(strings = {"0.2", "0.3", "0.4", "0.5", "0.6"})
     void everyReleasedModuleStillExportsItsPackages(String release) throws IOException {
         Map<String, Set<String>> modules = ExportedApi.modules(SourceTree.root());
 

@@ -75,7 +75,13 @@ class StoredRevisionThreeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3/pbft-stopped, 0", "0.3/pbft-killed, 3", "0.4/pbft-killed, 0", "0.5/pbft-killed, 0"})
+    @CsvSource({
+        "0.3/pbft-stopped, 0",
+        "0.3/pbft-killed, 3",
+        "0.4/pbft-killed, 0",
+        "0.5/pbft-killed, 0",
+        "0.6/pbft-killed, 6"
+    })
     void aReceiptStillProvesItsCommand(String name, long epoch) throws IOException {
         try (Sample sample = new Sample(name, directory)) {
             Path keys = sample.homes().get(1).resolve("cluster.toml");
