@@ -17,6 +17,7 @@ import io.concordat.change.internal.Succession;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.UserCode;
+import io.concordat.client.internal.change.ChangeDeadline;
 import io.concordat.client.internal.change.CommonVersions;
 import io.concordat.client.internal.change.FirstMove;
 import io.concordat.client.internal.change.GroupEdits;
@@ -60,12 +61,15 @@ public final class ClusterChanges {
     private final ClientContext context;
     private final Consumer<MemberProgress> progress;
     private final Map<Integer, Bytes> clientKeys;
+    private final Duration forOpen;
 
-    private ClusterChanges(ClientCore client, Consumer<MemberProgress> progress, Map<Integer, Bytes> clientKeys) {
+    private ClusterChanges(
+            ClientCore client, Consumer<MemberProgress> progress, Map<Integer, Bytes> clientKeys, Duration forOpen) {
         this.client = client;
         this.context = client.context;
         this.progress = progress;
         this.clientKeys = clientKeys;
+        this.forOpen = forOpen;
     }
 
     /**
@@ -78,7 +82,7 @@ public final class ClusterChanges {
                     "changes of the cluster need a client of group 0, but this is a client of group "
                             + client.core.context.setup.group());
         }
-        return new ClusterChanges(client.core, member -> {}, Map.of());
+        return new ClusterChanges(client.core, member -> {}, Map.of(), Duration.ZERO);
     }
 
     /** While a change waits for a member, {@code listener} is called several times a second, as callbacks are. */
@@ -86,7 +90,8 @@ public final class ClusterChanges {
         return new ClusterChanges(
                 client,
                 member -> context.deliver(() -> UserCode.run("A listener for progress", () -> listener.accept(member))),
-                clientKeys);
+                clientKeys,
+                forOpen);
     }
 
     /**
@@ -96,7 +101,18 @@ public final class ClusterChanges {
      * @param keys public keys, by the number of their node
      */
     public ClusterChanges withClientKeysOfNodes(Map<Integer, Bytes> keys) {
-        return new ClusterChanges(client, progress, Map.copyOf(keys));
+        return new ClusterChanges(client, progress, Map.copyOf(keys), forOpen);
+    }
+
+    /**
+     * A change through the result may exceed its timeout by up to {@code extra}, but only because members are opening
+     * their state machines. That takes longer as the state grows, and happens twice: in a trial, and in the new epoch.
+     */
+    public ClusterChanges allowingForOpen(Duration extra) {
+        if (extra.isNegative()) {
+            throw new IllegalArgumentException("the extra time must not be negative, but is " + extra);
+        }
+        return new ClusterChanges(client, progress, clientKeys, extra);
     }
 
     /**
@@ -512,7 +528,8 @@ public final class ClusterChanges {
     }
 
     private CompletableFuture<Configuration> run(Duration timeout, RunningChange.Edit edit) {
-        long deadline = context.deadline(timeout);
+        ChangeDeadline deadline =
+                new ChangeDeadline(context.now(), context.deadline(timeout), Durations.nanos(forOpen));
         return onLoop(ErrorCode.TIMEOUT, result -> new RunningChange(client, edit, deadline, progress, result).start());
     }
 

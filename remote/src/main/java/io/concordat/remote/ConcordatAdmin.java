@@ -158,6 +158,11 @@ public final class ConcordatAdmin implements AutoCloseable {
         return new ConcordatAdmin(connected, changes.withClientKeysOfNodes(keys), timeout);
     }
 
+    /** The same connection, as {@link ClusterChanges#allowingForOpen}. */
+    public ConcordatAdmin allowingForOpen(Duration extra) {
+        return new ConcordatAdmin(connected, changes.allowingForOpen(extra), timeout);
+    }
+
     /** The same changes as futures. */
     public ClusterChanges changes() {
         return changes;

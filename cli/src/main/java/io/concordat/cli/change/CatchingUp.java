@@ -1,6 +1,7 @@
 package io.concordat.cli.change;
 
 import io.concordat.change.internal.MemberNames;
+import io.concordat.change.internal.SlowOpening;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.client.ClientException;
@@ -82,6 +83,9 @@ final class CatchingUp implements Consumer<MemberProgress>, AutoCloseable {
     }
 
     private static String text(MemberProgress member) {
+        if (SlowOpening.isReason(member.problem())) {
+            return "node " + MemberNames.shown(member.member()) + " is opening its state machines";
+        }
         return "node " + MemberNames.shown(member.member())
                 + (member.reachable() ? " is " + member.lag() + " batches behind: " : " does not answer: ")
                 + member.problem();

@@ -2,6 +2,7 @@ package io.concordat.cli.change;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.SlowOpening;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
@@ -50,7 +51,8 @@ public final class ChangeOptions {
         try (ConcordatAdmin admin = ConcordatAdmin.connect(
                         directory.resolve(ClientFile.ADMIN), directory.resolve(ClusterFile.NAME), limit);
                 CatchingUp progress = new CatchingUp(output)) {
-            ConcordatAdmin watched = admin.onProgress(progress);
+            ConcordatAdmin watched =
+                    admin.onProgress(progress).allowingForOpen(timeout == null ? SlowOpening.ALLOWANCE : Duration.ZERO);
             Configuration known = admin.history().configuration();
             List<EnrolledClient> before = known == null ? admin.first().enrolled() : known.clients();
             T result = timeout == null ? progress.whileAdvancing(() -> change.apply(watched)) : change.apply(watched);

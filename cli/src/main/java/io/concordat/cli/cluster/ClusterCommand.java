@@ -48,7 +48,6 @@ import picocli.CommandLine.Parameters;
             "  concordat cluster down my"
         })
 public final class ClusterCommand {
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration WITHOUT_REMOVED = Duration.ofSeconds(10);
 
     private static final int FOLLOWED_LINES = 20;
@@ -57,22 +56,31 @@ public final class ClusterCommand {
     @Command(
             name = "up",
             description = "Start every member that is not running, and return when the cluster serves requests.")
-    int up(@Mixin ClusterDirectory location, @Mixin Output output) throws IOException {
+    int up(
+            @Mixin ClusterDirectory location,
+            @Option(
+                            names = "--timeout",
+                            paramLabel = "TIME",
+                            defaultValue = "30s",
+                            description = "How long the nodes may take to load their state and serve (default 30s).")
+                    Duration timeout,
+            @Mixin Output output)
+            throws IOException {
         Path directory = location.directory();
         try (EarlyClient client = new EarlyClient(directory)) {
             NodeProcesses processes = new NodeProcesses(directory, System.getProperty("java.class.path"), client);
             ServiceWait service = new ServiceWait(processes, client);
             long began = System.nanoTime();
             TreeSet<Integer> started = new TreeSet<>();
-            List<Integer> more = processes.startAll(START_TIMEOUT);
+            List<Integer> more = processes.startAll(timeout);
             List<Integer> leaving = justRemoved(processes);
             if (!leaving.isEmpty() && !service.comesWithin(WITHOUT_REMOVED)) {
-                started.addAll(processes.startAll(leaving, START_TIMEOUT));
+                started.addAll(processes.startAll(leaving, timeout));
                 began = System.nanoTime();
             }
             do {
                 started.addAll(more);
-                Duration left = START_TIMEOUT.minusNanos(System.nanoTime() - began);
+                Duration left = timeout.minusNanos(System.nanoTime() - began);
                 service.await(left);
                 // A node that was killed a moment ago may have seemed to run until now.
                 more = processes.startAll(left);
@@ -83,7 +91,8 @@ public final class ClusterCommand {
                     "up: " + nodes + " nodes, started " + started);
             return 0;
         } catch (TimeoutException e) {
-            throw new CommandFailed(ErrorCode.NOT_READY, String.valueOf(e.getMessage()), "every node ready in 30 s")
+            throw new CommandFailed(
+                            ErrorCode.NOT_READY, String.valueOf(e.getMessage()), "every node ready within --timeout")
                     .next("`concordat cluster logs` shows the logs of the nodes.");
         }
     }

@@ -71,7 +71,7 @@ final class ServiceWait {
             throw new CommandFailed(
                             ErrorCode.NOT_READY,
                             "the nodes run, but group " + group + " does not serve: " + e.getMessage(),
-                            "a leader within 30 s")
+                            "a leader within --timeout")
                     .next("See `concordat status` and `concordat cluster logs`.");
         }
     }

@@ -14,6 +14,7 @@ import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
+import io.concordat.change.internal.SlowOpening;
 import io.concordat.client.ClientException;
 import io.concordat.client.MemberProgress;
 import io.concordat.client.internal.Futures;
@@ -67,7 +68,7 @@ public final class RunningChange {
     private final ClientCore client;
     private final ClientContext context;
     private final Edit edit;
-    private final long deadline;
+    private final ChangeDeadline deadline;
     private final Consumer<MemberProgress> progress;
     private final CompletableFuture<Configuration> result;
     /** Each may still be decided, although its command has failed or has not been answered. */
@@ -87,7 +88,7 @@ public final class RunningChange {
     public RunningChange(
             ClientCore client,
             Edit edit,
-            long deadline,
+            ChangeDeadline deadline,
             Consumer<MemberProgress> progress,
             CompletableFuture<Configuration> result) {
         this.client = client;
@@ -99,9 +100,27 @@ public final class RunningChange {
     }
 
     public void start() {
-        Futures.whenDone(
-                result, context.loop.schedule(Math.max(0, deadline - context.now()), () -> fail(lastObstacle))::cancel);
+        watchDeadline();
         round();
+    }
+
+    private void watchDeadline() {
+        long at = deadline.at();
+        Runnable due = () -> {
+            if (deadline.at() == at) {
+                fail(lastObstacle);
+            } else {
+                watchDeadline();
+            }
+        };
+        Futures.whenDone(result, context.loop.schedule(Math.max(0, at - context.now()), due)::cancel);
+    }
+
+    private void waitsFor(MemberProgress member) {
+        if (SlowOpening.isReason(member.problem())) {
+            deadline.machineOpens(context.now());
+        }
+        progress.accept(member);
     }
 
     /** Runs {@code step} with the result of {@code future}. Any failure ends the change. */
@@ -261,7 +280,7 @@ public final class RunningChange {
     private void compareStates(Configuration present, List<Integer> voters) {
         lastObstacle = new ClientException(ErrorCode.NOT_READY, "the states of the members were not compared in time");
         CompletableFuture<Void> equal = Futures.all(present.groups().stream()
-                .map(group -> StateComparison.of(client, group, voters, deadline))
+                .map(group -> StateComparison.of(client, group, voters, deadline.at()))
                 .toList());
         then(equal.handle((done, failure) -> failure), failure -> {
             if (failure == null) {
@@ -280,7 +299,7 @@ public final class RunningChange {
         // The only one that a node may end while it joins.
         Bytes session = Bytes.wrap(new byte[16]);
         long began = context.now();
-        order(id -> Messages.end(context, id, 0, session, context.timeoutMillis(deadline)), failure -> {
+        order(id -> Messages.end(context, id, 0, session, context.timeoutMillis(deadline.at())), failure -> {
             if (failure == null) {
                 tickedAt = began;
                 // Members that were silent a moment ago are not awaited again.
@@ -299,8 +318,8 @@ public final class RunningChange {
 
     /** Has group 0 execute a bundle. */
     private void order(FrameFactory bundle, Consumer<@Nullable ClientException> ended) {
-        long by =
-                Math.min(deadline, context.now() + 3 * context.setup.timeouts().attempt());
+        long by = Math.min(
+                deadline.at(), context.now() + 3 * context.setup.timeouts().attempt());
         CompletableFuture<Answer> asked = client.ask(new IdempotentRequests.Request(0, by, bundle, true));
         Futures.whenDone(result, () -> asked.cancel(false));
         lastObstacle = new ClientException(
@@ -395,8 +414,7 @@ public final class RunningChange {
             if (failure.code() == ErrorCode.NOT_READY || (promoted && !RequestFailures.isFinal(failure))) {
                 expected.add(node);
                 MemberProgress seen = survey.progress(present.member(node).orElseThrow());
-                progress.accept(
-                        new MemberProgress(seen.member(), seen.epoch(), seen.lag(), RequestFailures.reason(failure)));
+                waitsFor(new MemberProgress(seen.member(), seen.epoch(), seen.lag(), RequestFailures.reason(failure)));
             }
             if (failure.code() == ErrorCode.TIMEOUT) {
                 grace = Math.min(2 * grace, context.setup.timeouts().attempt());
@@ -442,7 +460,7 @@ public final class RunningChange {
         if (!submitted.contains(next)) {
             submitted.add(next);
         }
-        order(id -> Messages.change(context, id, encoded, context.timeoutMillis(deadline)), failure -> {
+        order(id -> Messages.change(context, id, encoded, context.timeoutMillis(deadline.at())), failure -> {
             if (failure == null) {
                 decided = next;
                 awaitInForce(next);
@@ -499,9 +517,24 @@ public final class RunningChange {
                 result.complete(configuration);
                 return;
             }
+            List<NodeReport> opening = poll.answers.values().stream()
+                    .filter(report ->
+                            report.groups().values().stream().anyMatch(group -> SlowOpening.isReason(group.waiting())))
+                    .toList();
+            for (NodeReport report : opening) {
+                poll.failures.put(report.node(), new ClientException(ErrorCode.NOT_READY, SlowOpening.IN_HANDOVER));
+                // Every handover opens machines, and most take no time that is worth a report.
+                if (wait > FIRST_GRACE_NANOS) {
+                    waitsFor(new MemberProgress(
+                            roster.member(report.node()).orElseThrow(),
+                            report.configuration().epoch(),
+                            0,
+                            SlowOpening.IN_HANDOVER));
+                }
+            }
             String reason = (settled.isEmpty() ? "no node runs" : "only the nodes " + settled + " run") + " in epoch "
                     + configuration.epoch() + Survey.listed(poll.failures, client.history());
-            boolean enoughRun = Survey.isQuorum(roster, poll.answers.keySet());
+            boolean enoughRun = opening.isEmpty() && Survey.isQuorum(roster, poll.answers.keySet());
             lastObstacle = new ClientException(
                     ErrorCode.NOT_READY, Advice.with(reason, enoughRun ? LocalOverrides.WAY_OUT : ""));
             context.loop.schedule(SETTLING_PAUSE_NANOS, () -> awaitInForce(configuration));

@@ -82,6 +82,7 @@ public final class GroupHost {
     /** The epoch for which a client has ended that wait. */
     private volatile long hurriedFor;
 
+    private volatile boolean opensMachine;
     private volatile boolean started;
     private volatile boolean stopped;
 
@@ -309,6 +310,11 @@ public final class GroupHost {
         return floor;
     }
 
+    /** Whether a handover waits for the state machine of the next epoch to open. */
+    public boolean opensMachine() {
+        return opensMachine && !stopped;
+    }
+
     public Conditions conditions() {
         return parts.conditions;
     }
@@ -486,7 +492,9 @@ public final class GroupHost {
         public void start(ReplicaStart start, boolean together) {
             exchange.entered(start.history());
             peers.know(exchange.known());
+            opensMachine = true;
             Replica replica = newReplica(start);
+            opensMachine = false;
             replica.start();
             current.replace(replica);
             parts.conditions.clear(Condition.JOINING);

@@ -8,10 +8,10 @@ import io.concordat.change.internal.Charters;
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.GroupLimits;
-import io.concordat.change.internal.GroupRules;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
+import io.concordat.change.internal.SlowOpening;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.NodeParts;
@@ -22,7 +22,6 @@ import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -37,10 +36,12 @@ final class ChangeReadiness {
 
     private final HostedGroups groups;
     private final NodeParts node;
+    private final SharedTrials<MachineTrial.Subject> trials;
 
     ChangeReadiness(HostedGroups groups) {
         this.groups = groups;
         this.node = groups.node();
+        this.trials = new SharedTrials<>(node.readLoop(), node.setup().runtime().clock());
     }
 
     NodeReport report() {
@@ -70,6 +71,9 @@ final class ChangeReadiness {
 
     /** Empty if the group is ready. A state loss is no obstacle: a change that concerns the group ends it. */
     private String waiting(GroupHost group, Configuration present) {
+        if (group.opensMachine()) {
+            return SlowOpening.IN_HANDOVER;
+        }
         TreeMap<String, String> conditions = new TreeMap<>(group.conditions().all());
         conditions.remove(Condition.RECOVERY);
         if (!conditions.isEmpty()) {
@@ -132,15 +136,9 @@ final class ChangeReadiness {
                         .filter(group -> Charters.concerns(next, group.parts.id))
                         .toList(),
                 setup);
-        boolean othersContinue = GroupRules.leavesOthersAlone(present, next);
-
         Signer signer = Objects.requireNonNull(node.signer(groups.history(), present.epoch()), "its key is missing");
-        return CompletableFuture.allOf(next.groups().stream()
-                        .filter(group -> Charters.concerns(next, group.id()))
-                        .filter(group ->
-                                !othersContinue || !present.group(group.id()).equals(Optional.of(group)))
-                        .map(new MachineTrial(groups, present, next, setup)::run)
-                        .toArray(CompletableFuture[]::new))
+        MachineTrial trial = new MachineTrial(groups, present, next, setup);
+        return trials.join(trial.subject(), trial::run)
                 .thenCompose(done -> node.writer()
                         .incarnationForReady(groups.logs(), node.incarnations().newestAtPeers()))
                 .thenApply(incarnation -> proposal.sign(signer, setup.cluster(), setup.self(), incarnation));

@@ -3,6 +3,9 @@ package io.concordat.engine.internal.host;
 import io.concordat.api.DurableStore;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.Charters;
+import io.concordat.change.internal.GroupRules;
+import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.execution.FrozenGroup;
@@ -18,7 +21,9 @@ import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -44,8 +49,34 @@ final class MachineTrial {
         this.setup = setup;
     }
 
+    /** What machines see of a change. A retry may differ in the rest, such as a generated key or a group's floor. */
+    record Subject(
+            long epoch, int revision, Settings settings, List<GroupDefinition> groups, List<Optional<String>> types) {}
+
+    Subject subject() {
+        List<GroupDefinition> tried = groupsToTry();
+        return new Subject(
+                next.epoch(),
+                next.revision(),
+                next.settings(),
+                tried,
+                tried.stream().map(next::typeOf).toList());
+    }
+
+    private List<GroupDefinition> groupsToTry() {
+        boolean othersContinue = GroupRules.leavesOthersAlone(present, next);
+        return next.groups().stream()
+                .filter(group -> Charters.concerns(next, group.id()))
+                .filter(group -> !othersContinue || !present.group(group.id()).equals(Optional.of(group)))
+                .toList();
+    }
+
     /** Fails with {@link StartRefused}. */
-    CompletableFuture<Void> run(GroupDefinition group) {
+    CompletableFuture<Void> run() {
+        return CompletableFuture.allOf(groupsToTry().stream().map(this::run).toArray(CompletableFuture[]::new));
+    }
+
+    private CompletableFuture<Void> run(GroupDefinition group) {
         GroupDefinition before = present.group(group.id()).orElse(null);
         GroupHost host = groups.get(before == null ? 0 : group.id());
         if (host == null) {
@@ -62,7 +93,8 @@ final class MachineTrial {
             } else if (group.equals(before) && !group.services().isEmpty() && frozen.own() == null) {
                 tried.complete(null);
             } else {
-                replica.context.parts().loop("hash").execute(() -> {
+                // On the loop that hashes, a long trial would hold up the checkpoints of PBFT.
+                replica.context.parts().loop("trial").execute(() -> {
                     try {
                         if (before == null) {
                             tryNew(group);

@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.SlowOpening;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.ClientSetup;
 import io.concordat.client.ClientShutdown;
@@ -144,7 +145,7 @@ public final class LocalClients implements AutoCloseable {
         if (admin == null) {
             admin = newClient(0, setup.cluster().adminSeed());
         }
-        return ClusterChanges.through(admin);
+        return ClusterChanges.through(admin).allowingForOpen(SlowOpening.ALLOWANCE);
     }
 
     @Override
