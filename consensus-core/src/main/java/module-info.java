@@ -21,7 +21,8 @@ module io.concordat.core {
     exports io.concordat.transport;
     exports io.concordat.batch.internal to
             io.concordat.engine,
-            io.concordat.pbft;
+            io.concordat.pbft,
+            io.concordat.simulation;
     exports io.concordat.change.internal to
             io.concordat.client,
             io.concordat.engine,

@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
 final class Agreement {
     private final PbftCore core;
     private final SlotExecution execution;
-    private final Forwarded forwarded;
     private final PeerContact contact;
     /** Received proposals of this view that wait for earlier slots. */
     private final SortedMap<Long, PrePrepare> early = new TreeMap<>();
@@ -52,8 +51,6 @@ final class Agreement {
     /** The slots of the bundles that this replica has proposed in this view. */
     private final Map<Hash, Long> proposed = new LinkedHashMap<>();
 
-    /** Whether the last proposal had only forwarded bundles. */
-    private boolean forwardedLast;
     /** The slot of the next proposal. */
     private long next;
     /** The last slot that the NEW-VIEW of this view has proposed. */
@@ -65,10 +62,9 @@ final class Agreement {
     /** The highest slot whose proposal has arrived in this view. */
     private long offered;
 
-    Agreement(PbftCore core, SlotExecution execution, Forwarded forwarded, PeerContact contact) {
+    Agreement(PbftCore core, SlotExecution execution, PeerContact contact) {
         this.core = core;
         this.execution = execution;
-        this.forwarded = forwarded;
         this.contact = contact;
         this.next = execution.executed() + 1;
     }
@@ -108,21 +104,12 @@ final class Agreement {
             core.out.add(new Effect.Refused(event.proposalId()));
             return;
         }
-        forwardedLast = false;
-        // A backup may have forwarded a bundle while it waited in the queue of this primary.
+        // A client's own copy may arrive after the one that a backup has forwarded.
         List<Bundle> fresh = event.bundles().stream()
                 .filter(bundle -> !underWay(bundle) && !core.decided.awaitsExecution(bundle))
                 .toList();
-        long index = propose(forwarded.with(fresh), event.wallMillis());
+        long index = propose(fresh, event.wallMillis());
         core.out.add(new Effect.Accepted(event.proposalId(), index, core.view.number()));
-    }
-
-    /** Proposes bundles that only clients of other replicas wait for, in turn with those of the own clients. */
-    void proposeForwarded() {
-        if (forwarded.any() && proposable() && (!forwardedLast || next - 1 == execution.executed())) {
-            forwardedLast = true;
-            propose(forwarded.with(List.of()), 0);
-        }
     }
 
     /** Whether this replica has proposed {@code bundle} and waits for the decision. */
@@ -334,7 +321,6 @@ final class Agreement {
         if (execution.advance()) {
             next = Math.max(next, execution.executed() + 1);
         }
-        proposeForwarded();
     }
 
     /**
@@ -429,9 +415,7 @@ final class Agreement {
     private void progress(Slot slot) {
         prepare(slot);
         commit(slot);
-        if (execution.advance()) {
-            proposeForwarded();
-        }
+        execution.advance();
     }
 
     /** Stores the certificate of a prepared proposal, and the COMMIT of this replica with it. */
@@ -498,7 +482,6 @@ final class Agreement {
             execution.append(message.certificate(), message.batch());
             execution.advance();
             next = Math.max(next, execution.executed() + 1);
-            proposeForwarded();
             return true;
         }
         return false;

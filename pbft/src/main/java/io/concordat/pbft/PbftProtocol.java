@@ -2,6 +2,9 @@ package io.concordat.pbft;
 
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
+import io.concordat.batch.internal.AdmittedForward;
+import io.concordat.batch.internal.RequestWatcher;
+import io.concordat.batch.internal.Work;
 import io.concordat.change.internal.Rotation;
 import io.concordat.error.ErrorCode;
 import io.concordat.pbft.PbftMessage.Beat;
@@ -44,11 +47,11 @@ import org.jspecify.annotations.Nullable;
  * an event and returns one write and other effects. Each event goes to the part that it concerns. Confined to the loop
  * of its replica.
  */
-public final class PbftProtocol implements Protocol, ResizableCache {
+public final class PbftProtocol implements Protocol, RequestWatcher, ResizableCache {
 
     private final PbftCore core;
     private final long epoch;
-    private final Forwarded forwarded;
+    private final ForwardFilter forwards;
     private final PendingRequests requests;
     private final PrimaryMonitor monitor;
     private final Incumbency incumbency;
@@ -81,13 +84,13 @@ public final class PbftProtocol implements Protocol, ResizableCache {
     public PbftProtocol(ProtocolStart start) {
         this.epoch = start.members().epoch();
         this.core = new PbftCore(start);
-        this.forwarded = new Forwarded(core);
+        this.forwards = new ForwardFilter(core);
         this.requests = new PendingRequests(core);
-        this.execution = new SlotExecution(core, start, requests, forwarded);
+        this.execution = new SlotExecution(core, start, requests);
         this.monitor = new PrimaryMonitor(core.config);
         this.incumbency = new Incumbency(core.view, Rotation.intervalNanos(start.settings()));
         this.contact = new PeerContact(core);
-        this.agreement = new Agreement(core, execution, forwarded, contact);
+        this.agreement = new Agreement(core, execution, contact);
         this.checkpoints = new Checkpoints(core, execution);
         this.stall = new StallWatch(core, execution, checkpoints);
         this.changer = new ViewChanger(core, checkpoints, agreement, incumbency);
@@ -127,14 +130,9 @@ public final class PbftProtocol implements Protocol, ResizableCache {
     private void announceIntake() {
         if (refusesAll != core.reserve.usedUp()) {
             refusesAll = !refusesAll;
-            dropRequests();
+            requests.clear();
             core.out.add(refusesAll ? new Effect.Intake(Effect.Proposals.NO_SPACE, 0) : Effect.Intake.OPEN);
         }
-    }
-
-    private void dropRequests() {
-        requests.clear();
-        forwarded.clear();
     }
 
     /** The one timer: it forwards the oldest requests, and makes this replica complain. */
@@ -204,7 +202,7 @@ public final class PbftProtocol implements Protocol, ResizableCache {
         if (mark.index() <= execution.handed()) {
             compaction.ready(mark);
         } else if (transfer.ready(mark)) {
-            dropRequests();
+            requests.clear();
         }
     }
 
@@ -360,6 +358,11 @@ public final class PbftProtocol implements Protocol, ResizableCache {
     }
 
     @Override
+    public void fullBatch(Work most) {
+        requests.limitEachKey(most);
+    }
+
+    @Override
     public void heardFrom(int node, long nanos) {
         contact.heardFrom(node, nanos);
     }
@@ -384,7 +387,6 @@ public final class PbftProtocol implements Protocol, ResizableCache {
                 agreement.resume(changer.begun());
             }
             watchPrimary();
-            agreement.proposeForwarded();
             transfer.tick();
             boolean snapshotWanted = snapshotRequests.any();
             proposeEmptySlots(snapshotWanted);
@@ -531,7 +533,7 @@ public final class PbftProtocol implements Protocol, ResizableCache {
         public void on(Event.DiskSpace event) {
             core.reserve.diskSpace(event.full());
             if (event.full()) {
-                dropRequests();
+                requests.clear();
             }
         }
     }
@@ -617,12 +619,9 @@ public final class PbftProtocol implements Protocol, ResizableCache {
     }
 
     private void onForward(int sender, Bundle bundle, long next) {
-        if (core.reserve.admits(bundle) && !agreement.underWay(bundle)) {
-            forwarded.received(sender, bundle, next);
-            if (catchup.idle(false)) {
-                // The next tick of an idle replica is far away.
-                agreement.proposeForwarded();
-            }
+        boolean wanted = core.view.leads() && core.reserve.admits(bundle) && !agreement.underWay(bundle);
+        if (wanted && forwards.admits(sender, bundle, next)) {
+            core.out.send(core.self, new AdmittedForward(sender, bundle));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.concordat.pbft;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.internal.StaleBundles;
+import io.concordat.batch.internal.Work;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.pbft.Certificates.Statement;
@@ -11,7 +12,6 @@ import io.concordat.pbft.SlotWindow.Slot;
 import io.concordat.pbft.internal.NumberedForward;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -19,16 +19,20 @@ import java.util.Map;
  * What a backup waits for: requests of clients, and deadlines of the state machine. It watches them in rounds. A round
  * has the oldest requests, up to half a batch, and ends when all of them are decided, so a primary cannot ignore one
  * client while it serves the others. Client keys take turns, so one client cannot keep another out of the rounds.
+ *
+ * <p>A correct primary lets a flood wait for its turns, and a few bytes can be minutes of work. So a round has no more
+ * of one key than fits a batch under the present load. This member measures that load itself.
  */
 final class PendingRequests {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final PbftCore core;
     /** By client key, in the order of their turns. No queue is empty. */
-    private final Map<Bytes, Map<Hash, Bundle>> queues = new LinkedHashMap<>();
+    private final Map<Bytes, RequestsOfKey> queues = new LinkedHashMap<>();
     /** The requests of this round that are not decided yet. They are in their queues too. */
     private final Map<Hash, Bundle> watched = new LinkedHashMap<>();
 
+    private Work mostOfKey = new Work(Long.MAX_VALUE, Long.MAX_VALUE);
     private long round;
     private long roundBytes;
     /** When the view of this round began. */
@@ -44,9 +48,14 @@ final class PendingRequests {
 
     void wanted(Bundle bundle) {
         if (!core.decided.awaitsExecution(bundle)) {
-            queues.computeIfAbsent(bundle.clientKey(), key -> new LinkedHashMap<>())
-                    .put(bundle.digest(), bundle);
+            queues.computeIfAbsent(bundle.clientKey(), key -> new RequestsOfKey())
+                    .add(bundle);
         }
+    }
+
+    /** For later rounds. */
+    void limitEachKey(Work most) {
+        mostOfKey = most;
     }
 
     void due(long clusterNanos) {
@@ -62,10 +71,10 @@ final class PendingRequests {
     void decided(Batch batch) {
         for (Bundle bundle : batch.bundles()) {
             watched.remove(bundle.digest());
-            Map<Hash, Bundle> queue = queues.get(bundle.clientKey());
-            if (queue != null && queue.remove(bundle.digest()) != null && queue.isEmpty()) {
-                queues.remove(bundle.clientKey());
-            }
+            queues.computeIfPresent(bundle.clientKey(), (key, queue) -> {
+                queue.remove(bundle);
+                return queue.isEmpty() ? null : queue;
+            });
         }
         if (!queues.isEmpty()) {
             dropAcknowledged(batch);
@@ -81,13 +90,7 @@ final class PendingRequests {
             }
         }
         byKey.forEach((key, acknowledged) -> queues.computeIfPresent(key, (same, queue) -> {
-            for (Iterator<Bundle> all = queue.values().iterator(); all.hasNext(); ) {
-                Bundle waiting = all.next();
-                if (StaleBundles.isStale(waiting, acknowledged.getOrDefault(waiting.session(), StaleBundles.NONE))) {
-                    all.remove();
-                    watched.remove(waiting.digest());
-                }
-            }
+            acknowledged.forEach((session, number) -> queue.dropStale(session, number, watched::remove));
             return queue.isEmpty() ? null : queue;
         }));
     }
@@ -122,24 +125,26 @@ final class PendingRequests {
 
     private void watchOldest() {
         watched.clear();
-        Deque<Iterator<Bundle>> turns = new ArrayDeque<>();
-        queues.values().forEach(queue -> turns.add(queue.values().iterator()));
+        Deque<RequestsOfKey.Turns> turns = new ArrayDeque<>();
+        queues.values().forEach(queue -> turns.add(queue.turns(mostOfKey)));
         roundBytes = 0;
         while (!turns.isEmpty()) {
-            Iterator<Bundle> client = turns.removeFirst();
+            RequestsOfKey.Turns client = turns.removeFirst();
             Bundle bundle = client.next();
+            if (bundle == null) {
+                continue;
+            }
             if (roundBytes + bundle.encoded().length() > core.config.roundBytes() && !watched.isEmpty()) {
                 break;
             }
             roundBytes += bundle.encoded().length();
             watched.put(bundle.digest(), bundle);
-            if (client.hasNext()) {
-                turns.addLast(client);
-            }
+            turns.addLast(client);
         }
         for (Bundle bundle : watched.values()) {
-            Map<Hash, Bundle> served = queues.remove(bundle.clientKey());
+            RequestsOfKey served = queues.remove(bundle.clientKey());
             if (served != null) {
+                served.hadTurn(bundle.session());
                 queues.put(bundle.clientKey(), served);
             }
         }

@@ -31,7 +31,6 @@ final class SlotExecution {
     final ExecutedBatches batches;
     private final PbftCore core;
     private final PendingRequests requests;
-    private final Forwarded forwarded;
     private final SortedMap<Long, Hash> chains = new TreeMap<>();
     private final Deque<Written> written = new ArrayDeque<>();
     private final Deque<Ready> ready = new ArrayDeque<>();
@@ -61,10 +60,9 @@ final class SlotExecution {
     /** An entry that may be executed after write {@code after} is done. */
     private record Ready(LogEntry entry, long after) {}
 
-    SlotExecution(PbftCore core, ProtocolStart start, PendingRequests requests, Forwarded forwarded) {
+    SlotExecution(PbftCore core, ProtocolStart start, PendingRequests requests) {
         this.core = core;
         this.requests = requests;
-        this.forwarded = forwarded;
         this.batches = new ExecutedBatches(core);
         this.tail = start.tail();
         this.replayTo = tail.index();
@@ -149,7 +147,6 @@ final class SlotExecution {
         core.time.agreed(batch.proposedNanos(), core.now());
         core.decided.add(batch, core.now());
         requests.decided(batch);
-        forwarded.decided(batch);
     }
 
     /** The last slot that was handed to the state machine. */

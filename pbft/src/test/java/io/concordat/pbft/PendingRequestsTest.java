@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
+import io.concordat.batch.internal.Work;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -155,6 +156,7 @@ class PendingRequestsTest {
             group.member(1).step(new Event.Received(4, new Forward(TestMember.request(1))));
             group.settle();
         }
+        group.pass(50);
         assertThat(group.executed()).containsOnly(2L);
     }
 
@@ -163,7 +165,7 @@ class PendingRequestsTest {
     void F24_oneReplicaGetsAnAllowanceAndNoMore() {
         group.settle();
         int size = TestMember.request(0).encoded().length();
-        int sent = (int) (3 * Forwarded.MAX_BYTES / size);
+        int sent = (int) (3 * ForwardFilter.MAX_BYTES / size);
         for (int request = 0; request < sent; request++) {
             group.member(1).step(new Event.Received(4, new Forward(TestMember.request(request))));
         }
@@ -171,7 +173,7 @@ class PendingRequestsTest {
         group.member(1).step(new Event.Received(3, new Forward(TestMember.request(sent))));
         group.pass(100);
 
-        assertThat(agreed() * size).isBetween(Forwarded.MAX_BYTES, Forwarded.MAX_BYTES + 3L * size);
+        assertThat(agreed() * size).isBetween(ForwardFilter.MAX_BYTES, ForwardFilter.MAX_BYTES + 3L * size);
         assertThat(group.member(1).applied.stream()
                         .flatMap(b -> b.bundles().stream())
                         .map(Bundle::digest))
@@ -241,29 +243,43 @@ class PendingRequestsTest {
         assertThat(agreed()).isEqualTo(2);
     }
 
-    /** Node 2 leads only in the next view. What it stores until then has a limit. */
     @Test
-    void F24_aBackupDoesNotStoreForwardedRequestsWithoutEnd() {
+    void aBackupStoresNoForwards() {
         group.settle();
-        int size = TestMember.request(0).encoded().length();
-        int perSecond = (int) (Forwarded.MAX_BYTES / size);
-        for (int second = 0; second < 8; second++) {
-            for (int request = 0; request < perSecond; request++) {
-                Bundle old = TestMember.request(second * perSecond + request);
-                group.member(2).step(new Event.Received(4, new Forward(old)));
-            }
-            group.now += 1_000_000_000;
-        }
-        group.member(1).crash();
-        group.member(2).step(new Event.BundlePending(TestMember.request(-1)));
-        group.member(3).step(new Event.BundlePending(TestMember.request(-1)));
-        group.pass(4_000);
+        group.member(2).step(new Event.Received(4, new Forward(TestMember.request(1))));
 
-        assertThat(group.member(2).protocol.status().leader()).isEqualTo(2);
-        long agreed = group.member(2).applied.stream()
-                .mapToLong(b -> b.bundles().size())
-                .sum();
-        assertThat(agreed * size).isBetween(Forwarded.MAX_BYTES, 5 * Forwarded.MAX_BYTES);
+        assertThat(group.member(2).forwards).isEmpty();
+    }
+
+    @Test
+    void aRoundHasOneBatchOfAKeyWhoseSessionsTakeTurns() {
+        group.settle();
+        group.member(2).protocol.fullBatch(new Work(3, Long.MAX_VALUE));
+        for (int number = 1; number <= 10; number++) {
+            group.member(2).step(new Event.BundlePending(command(1, number, 0)));
+        }
+        group.member(2).step(new Event.BundlePending(command(2, 77, 0)));
+        group.pass(700);
+
+        assertThat(forwardedNumbers()).containsExactly(1L, 77L, 2L);
+    }
+
+    @Test
+    void requestsAboveTheLimitOfARoundAreWatchedOneByOneAndInTurns() {
+        group.settle();
+        group.member(2).protocol.fullBatch(new Work(1, 1));
+        List.of(command(1, 1, 0), command(1, 2, 0), command(2, 77, 0))
+                .forEach(bundle -> group.member(2).step(new Event.BundlePending(bundle)));
+        group.pass(2_000);
+
+        assertThat(forwardedNumbers()).containsExactly(1L, 77L, 2L);
+    }
+
+    private List<Long> forwardedNumbers() {
+        return group.sent.stream()
+                .filter(Flight::isForward)
+                .map(flight -> NumberedForward.bundleOf(flight.message()).firstNumber())
+                .toList();
     }
 
     @Test

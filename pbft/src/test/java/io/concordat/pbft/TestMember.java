@@ -6,6 +6,7 @@ import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
+import io.concordat.batch.internal.AdmittedForward;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -30,13 +31,16 @@ import io.concordat.runtime.HostRuntime.RandomSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One replica with its own disk. A write counts, and survives a crash, after the disk has synced it. */
 final class TestMember {
+    final Map<Hash, Bundle> forwards = new LinkedHashMap<>();
     final int node;
     final List<Batch> applied = new ArrayList<>();
     final List<Effect.ReportByzantine> suspects = new ArrayList<>();
@@ -142,6 +146,7 @@ final class TestMember {
 
     /** The process dies; what was not synced is gone. */
     void crash() {
+        forwards.clear();
         down = true;
         unsynced.clear();
         held.clear();
@@ -177,6 +182,21 @@ final class TestMember {
         Effects effects = new Effects();
         protocol.step(group.now, event, effects);
         List.copyOf(effects.list()).forEach(this::run);
+        if (event instanceof Event.Tick && !forwards.isEmpty() && protocol.proposable()) {
+            proposeForwards();
+        }
+    }
+
+    /** Stands in for the engine's queue. */
+    private void proposeForwards() {
+        List<Bundle> batch = new ArrayList<>();
+        int bytes = 0;
+        while (bytes < TestSignatures.CONFIG.roundBytes() && !forwards.isEmpty()) {
+            Bundle oldest = forwards.remove(forwards.keySet().iterator().next());
+            batch.add(oldest);
+            bytes += oldest.encoded().length();
+        }
+        step(new Event.Proposed(0, 0, batch));
     }
 
     private void run(Effect effect) {
@@ -185,7 +205,9 @@ final class TestMember {
             writes.add(write.write());
             nextSeq = write.write().ioSeq() + 1;
         } else if (effect instanceof Effect.Send send) {
-            if (send.afterSeq() > durable) {
+            if (send.message() instanceof AdmittedForward forward) {
+                forwards.put(forward.bundle().digest(), forward.bundle());
+            } else if (send.afterSeq() > durable) {
                 held.add(send);
             } else {
                 group.fly(node, send);

@@ -64,7 +64,8 @@ public final class ClientFrames {
 
     /** {@code leader}: 0 while unknown. */
     public Frame replies(BundleResult result, long index, int leader) {
-        Replies.Builder header = withShare(header(result.session(), result.kind(), epoch), result.count())
+        Replies.Builder header = withShare(
+                        header(result.session(), result.kind(), epoch), result.clientKey(), result.count())
                 .setFirstNumber(result.firstNumber())
                 .setCount(result.count())
                 .setLeader(leader)
@@ -76,9 +77,9 @@ public final class ClientFrames {
         return Frame.of(Frame.Kind.REPLIES, group, bytes(header.build()), result.results());
     }
 
-    private Replies.Builder withShare(Replies.Builder header, int commands) {
+    private Replies.Builder withShare(Replies.Builder header, Bytes key, int commands) {
         SessionShares present = shares;
-        return present == null ? header : header.setShare(present.after(commands));
+        return present == null ? header : header.setShare(present.after(key, commands));
     }
 
     private Replies.Builder header(Bytes session, Bundle.Kind kind, long own) {
@@ -109,7 +110,8 @@ public final class ClientFrames {
     }
 
     public Frame refused(Bundle bundle, Refusal why) {
-        Replies header = withShare(header(bundle.session(), bundle.kind(), refusingIn), bundle.count())
+        Replies header = withShare(
+                        header(bundle.session(), bundle.kind(), refusingIn), bundle.clientKey(), bundle.count())
                 .setFirstNumber(bundle.firstNumber())
                 .setCount(bundle.count())
                 .setError(why.error().name())

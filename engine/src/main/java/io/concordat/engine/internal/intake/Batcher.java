@@ -2,11 +2,15 @@ package io.concordat.engine.internal.intake;
 
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
+import io.concordat.batch.internal.AdmittedForward;
+import io.concordat.batch.internal.RequestWatcher;
+import io.concordat.batch.internal.Work;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.Entry;
+import io.concordat.engine.internal.intake.PendingBundles.Need;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
@@ -42,6 +46,7 @@ public final class Batcher {
     private final DurableProgress progress;
     private final ReplicaLoop replica;
     private final int batchBytes;
+    private final Forwards forwards;
     private final FairQueue queue;
     private final Map<Long, List<Entry>> proposed = new TreeMap<>();
     private final DeadlineWatch deadlines = new DeadlineWatch();
@@ -67,7 +72,8 @@ public final class Batcher {
         this.progress = progress;
         this.replica = replica;
         this.window = pending.backpressure.window;
-        this.queue = new FairQueue(window);
+        this.forwards = new Forwards(pending);
+        this.queue = new FairQueue(window, forwards::leftQueue);
         this.custody = context.everyMember()
                 ? new SharedCustody(replica, protocol, pending, queue, deadlines)
                 : new LeaderCustody(replica, pending, queue, deadlines);
@@ -90,6 +96,14 @@ public final class Batcher {
 
         } else {
             add(entry);
+        }
+    }
+
+    /** Within a step. */
+    public void forwarded(AdmittedForward forward) {
+        Entry entry = leads() ? forwards.admit(forward.member(), forward.bundle(), replica.now()) : null;
+        if (entry != null) {
+            queue.add(entry);
         }
     }
 
@@ -180,7 +194,8 @@ public final class Batcher {
         Entry entry = queue.peek();
         while (entry != null && (batch.isEmpty() || taken.plus(entry.work()).fits(most))) {
             queue.take();
-            if (!entry.answered()) {
+            if (entry.need == Need.SLOT) {
+                forwards.proposed(entry);
                 batch.add(entry);
                 taken = taken.plus(entry.work());
             }
@@ -225,6 +240,7 @@ public final class Batcher {
     public void decided(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
             window.decided(replica.now(), entry.index(), Work.of(entry.batch().bundles()));
+            forwards.decided(entry.batch().bundles());
         }
     }
 
@@ -254,6 +270,9 @@ public final class Batcher {
     /** Refuses bundles that have waited too long. {@code thinQuorum}: every quorum has a frame in transit. */
     public void tick(long now, boolean thinQuorum) {
         window.tick(now, thinQuorum);
+        if (protocol instanceof RequestWatcher watcher) {
+            watcher.fullBatch(window.fullBatch(Integer.MAX_VALUE));
+        }
         pending.refuseLate(queue.expire(now));
     }
 

@@ -4,6 +4,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.Entry;
+import io.concordat.engine.internal.intake.PendingBundles.Need;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,18 +14,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Bundles that wait for a batch. Client keys take turns, and so do the sessions of a key; within a session bundles keep
- * their order. A turn is measured in bytes, or in time of the state machine if that is more. Confined to the loop.
+ * their order. A turn is measured in bytes, or in time of the state machine if that is more. A member that
+ * {@linkplain Forwards forwards} bundles takes turns like a key. Confined to the loop.
  */
 final class FairQueue {
     /** A turn of the state machine lasts about 30 ms. */
     private static final long NANOS_PER_BYTE = 1_000;
 
     private final WorkWindow window;
+    private final Consumer<Entry> left;
     private final DeficitRoundRobin<KeyFlow> keys = new DeficitRoundRobin<>(KeyFlow::new);
     private int size;
     private long bytes;
@@ -49,7 +53,9 @@ final class FairQueue {
         }
     }
 
-    FairQueue(WorkWindow window) {
+    /** {@code left} gets each entry that is taken or drained. */
+    FairQueue(WorkWindow window, Consumer<Entry> left) {
+        this.left = left;
         this.window = window;
     }
 
@@ -60,9 +66,9 @@ final class FairQueue {
     }
 
     void add(Entry entry) {
-        Bundle bundle = entry.bundle();
-        KeyFlow key = keys.flow(bundle.clientKey());
-        SessionFlow session = key.sessions.flow(bundle.session());
+        entry.need = Need.SLOT;
+        KeyFlow key = keys.flow(entry.sender());
+        SessionFlow session = key.sessions.flow(entry.line());
         session.entries.addLast(entry);
         key.size++;
         size++;
@@ -96,8 +102,10 @@ final class FairQueue {
         key.size--;
         size--;
         bytes -= entry.work().bytes();
-        session.credit -= weight(entry);
-        key.credit -= weight(entry);
+        long used = entry.need == Need.NOTHING ? 0 : weight(entry);
+        session.credit -= used;
+        key.credit -= used;
+        left.accept(entry);
         if (size == 0) {
             // No turn is owed to anyone, and flows of the past must not accumulate.
             clearLines();
@@ -147,6 +155,7 @@ final class FairQueue {
     List<Entry> drain() {
         List<Entry> rest = new ArrayList<>(size);
         keys.flows().forEach(key -> key.sessions.flows().forEach(session -> rest.addAll(session.entries)));
+        rest.forEach(left);
         clearLines();
         size = 0;
         bytes = 0;

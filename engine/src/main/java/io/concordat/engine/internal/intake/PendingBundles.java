@@ -2,10 +2,12 @@ package io.concordat.engine.internal.intake;
 
 import io.concordat.batch.Bundle;
 import io.concordat.batch.internal.StaleBundles;
+import io.concordat.batch.internal.Work;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.SessionShares;
+import io.concordat.engine.internal.context.SessionShares.Demand;
 import io.concordat.runtime.Budget;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.ArrayDeque;
@@ -31,10 +33,30 @@ public final class PendingBundles {
     /** The first refused command of a session: until it is sent again, later ones would only meet a gap. */
     private final Map<SessionKey, Long> refusedFrom = new LinkedHashMap<>();
 
+    /** The client keys that have a bundle here. The applier reads it for the shares. */
+    private final ConcurrentMap<Bytes, KeyLoad> keys = new ConcurrentHashMap<>();
+
     private Work pending = Work.NONE;
+
+    /** What an entry in the queue still needs. It needs no slot if a copy has got one, or its client has the result. */
+    enum Need {
+        SLOT,
+        /** It only uses up a turn of its sender. */
+        TURN,
+        NOTHING
+    }
+
+    /** The commands that a client key has under way, and in how many sessions. */
+    private record KeyLoad(long commands, int sessions) {
+        static final KeyLoad NONE = new KeyLoad(0, 0);
+    }
 
     /** One admitted bundle. {@code asked} is the connection that sent it last. */
     static final class Entry {
+        /** See {@link Forwards}. */
+        final boolean forwarded;
+
+        Need need = Need.SLOT;
 
         private final Bundle bundle;
         private final Budget held;
@@ -42,9 +64,9 @@ public final class PendingBundles {
         private ClientConnection asked;
         private long deadline;
         private boolean again;
-        private boolean answered;
 
-        private Entry(Arrival arrival, Budget held, long now) {
+        Entry(Arrival arrival, Budget held, long now, boolean forwarded) {
+            this.forwarded = forwarded;
             this.admitted = now;
             this.bundle = arrival.bundle();
             this.held = held;
@@ -60,9 +82,18 @@ public final class PendingBundles {
             return Work.of(bundle);
         }
 
-        /** Whether it was executed while it waited in the queue, because a backup had forwarded it. */
-        boolean answered() {
-            return answered;
+        /** The client key or member whose turn it takes. */
+        Bytes sender() {
+            return forwarded ? asked.clientKey() : bundle.clientKey();
+        }
+
+        /** Its line among those of its sender: the session of a client, or the client key of a forward. */
+        Bytes line() {
+            return forwarded ? bundle.clientKey() : bundle.session();
+        }
+
+        void giveBack() {
+            held.giveBack(bundle.encoded().length());
         }
 
         long deadline() {
@@ -120,10 +151,11 @@ public final class PendingBundles {
             refusedFrom.remove(key);
         }
         routes.put(key, from);
-        Entry entry = new Entry(arrival, held, now);
+        Entry entry = new Entry(arrival, held, now, false);
         Waiting line = waiting != null ? waiting : sessions.computeIfAbsent(key.compact(), k -> new Waiting());
         line.entries.addLast(entry);
         pending = pending.plus(entry.work());
+        addLoad(key, entry.work().commands(), waiting == null ? 1 : 0);
         line.bytes += bundle.encoded().length();
         return entry;
     }
@@ -222,7 +254,7 @@ public final class PendingBundles {
             entry.again = false;
             return entry;
         }
-        entry.answered = true;
+        entry.need = Need.TURN;
         waiting.entries.remove(entry);
         remove(key, waiting, entry);
         if (bundle.kind().asks() || bundle.kind() == Bundle.Kind.CLOSE) {
@@ -236,7 +268,8 @@ public final class PendingBundles {
         long size = entry.bundle.encoded().length();
         waiting.bytes -= size;
         pending = pending.minus(entry.work());
-        entry.held.giveBack(size);
+        addLoad(key, -entry.work().commands(), waiting.entries.isEmpty() ? -1 : 0);
+        entry.giveBack();
         if (waiting.entries.isEmpty()) {
             sessions.remove(key);
         }
@@ -268,8 +301,21 @@ public final class PendingBundles {
 
     /** Brings the shares that answers name up to date. */
     void divideCapacity() {
-        frames.offer(new SessionShares(
-                backpressure.window.capacity(pending), pending.commands(), sessions.size(), routes.bySession.size()));
+        Demand ofKeys = new Demand(pending.commands(), keys.size(), routes.ofKey.size());
+        frames.offer(new SessionShares(backpressure.window.capacity(pending), ofKeys, this::demandOf));
+    }
+
+    /** Any thread. */
+    private Demand demandOf(Bytes key) {
+        KeyLoad load = keys.getOrDefault(key, KeyLoad.NONE);
+        return new Demand(load.commands(), load.sessions(), routes.ofKey.getOrDefault(key, 0));
+    }
+
+    private void addLoad(SessionKey of, long commands, int moreSessions) {
+        keys.merge(of.clientKey().compact(), new KeyLoad(commands, moreSessions), (before, more) -> {
+            int active = before.sessions() + more.sessions();
+            return active == 0 ? null : new KeyLoad(before.commands() + more.commands(), active);
+        });
     }
 
     /** Everything that waits, by session in the order it came. */
@@ -305,11 +351,18 @@ public final class PendingBundles {
         for (Iterator<Entry> all = waiting.entries.iterator(); all.hasNext(); ) {
             Entry entry = all.next();
             if (StaleBundles.isStale(entry.bundle, StaleBundles.acknowledgedBy(executed))) {
-                entry.answered = true;
+                entry.need = Need.TURN;
                 all.remove();
                 remove(key, waiting, entry);
             }
         }
+    }
+
+    /** The entry for which the client of {@code bundle} waits here, if it does. */
+    @Nullable
+    Entry find(Bundle bundle) {
+        Waiting waiting = sessions.get(SessionKey.of(bundle));
+        return waiting == null ? null : find(waiting, bundle);
     }
 
     private static @Nullable Entry find(Waiting waiting, Bundle bundle) {
@@ -328,8 +381,8 @@ public final class PendingBundles {
     /** The connection that last sent a bundle of a session. Written by the loop, read by the applier. */
     public static final class Routes {
         private final ConcurrentMap<SessionKey, Route> bySession = new ConcurrentHashMap<>();
-        /** Routed sessions per client key; the loop's. */
-        private final Map<Bytes, Integer> ofKey = new LinkedHashMap<>();
+        /** Routed sessions per client key. */
+        private final ConcurrentMap<Bytes, Integer> ofKey = new ConcurrentHashMap<>();
         /** The sessions of each connection, those used last come last; the loop's. */
         private final Map<ClientConnection, Map<SessionKey, SessionKey>> routed = new LinkedHashMap<>();
 

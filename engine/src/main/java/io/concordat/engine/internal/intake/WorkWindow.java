@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.intake;
 
+import io.concordat.batch.internal.Work;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -176,7 +177,8 @@ final class WorkWindow {
     }
 
     private long commandsInLog() {
-        return commandsIn(COMMANDS_HORIZON_NANOS / 2 + Math.min(COMMANDS_HORIZON_NANOS, fastestNanos));
+        long lastDecision = fastestNanos + queuedNanos;
+        return commandsIn(COMMANDS_HORIZON_NANOS / 2 + Math.min(COMMANDS_HORIZON_NANOS, lastDecision));
     }
 
     private long commandsIn(long nanos) {

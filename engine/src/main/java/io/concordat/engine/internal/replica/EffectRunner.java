@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.batch.internal.AdmittedForward;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.apply.ApplyGate;
@@ -102,7 +103,11 @@ final class EffectRunner implements Effect.Visitor {
 
     @Override
     public void on(Effect.Send effect) {
-        sends.add(effect);
+        if (effect.message() instanceof AdmittedForward forward) {
+            batcher.forwarded(forward);
+        } else {
+            sends.add(effect);
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.intake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.batch.internal.Work;
 import org.junit.jupiter.api.Test;
 
 class WorkWindowTest {

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.byzantine;
 
+import io.concordat.batch.internal.AdmittedForward;
 import io.concordat.engine.HostSetup;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -160,7 +161,7 @@ public final class ByzantineHosts {
                 correct.step(clock(now), changed, effects);
             }
             for (Effect effect : effects.list()) {
-                if (effect instanceof Effect.Send send) {
+                if (effect instanceof Effect.Send send && !(send.message() instanceof AdmittedForward)) {
                     send(0, send);
                 } else {
                     flush(out);

@@ -1,6 +1,8 @@
 package io.concordat.simulation.internal.protocol;
 
 import io.concordat.batch.LogEntry;
+import io.concordat.batch.internal.RequestWatcher;
+import io.concordat.batch.internal.Work;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
@@ -12,7 +14,7 @@ import java.util.Set;
  * Forwards every method that the engine calls. A decorator that implemented {@link Protocol} directly would silently
  * replace the decorated protocol's behaviour with the interface's defaults.
  */
-public abstract class ForwardingProtocol implements Protocol, ResizableCache {
+public abstract class ForwardingProtocol implements Protocol, RequestWatcher, ResizableCache {
     protected abstract Protocol delegate();
 
     @Override
@@ -113,6 +115,13 @@ public abstract class ForwardingProtocol implements Protocol, ResizableCache {
     @Override
     public boolean dismissLeader(long term) {
         return delegate().dismissLeader(term);
+    }
+
+    @Override
+    public void fullBatch(Work most) {
+        if (delegate() instanceof RequestWatcher watcher) {
+            watcher.fullBatch(most);
+        }
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
+import io.concordat.batch.internal.AdmittedForward;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -269,7 +270,9 @@ public final class Twins {
             }
 
             private void run(Effect effect) {
-                if (effect instanceof Effect.Send send) {
+                if (effect instanceof Effect.Send own && own.message() instanceof AdmittedForward forward) {
+                    due.add(new Event.Proposed(++requests, number, List.of(forward.bundle())));
+                } else if (effect instanceof Effect.Send send) {
                     copies.stream()
                             .filter(to -> to.member == send.to())
                             .forEach(to -> inFlight.addLast(new InFlight(this, to, send.message())));

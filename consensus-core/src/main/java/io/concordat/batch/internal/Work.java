@@ -1,23 +1,23 @@
-package io.concordat.engine.internal.intake;
+package io.concordat.batch.internal;
 
 import io.concordat.batch.Bundle;
 import java.util.List;
 
 /** What requests ask of a group: calls of the state machine, and bytes for the links and disks. */
-record Work(long commands, long bytes) {
-    static final Work NONE = new Work(0, 0);
+public record Work(long commands, long bytes) {
+    public static final Work NONE = new Work(0, 0);
 
     /** Bytes of a bundle's length field in a batch. */
     private static final int OVERHEAD = 4;
 
     /** An ordered query counts as a command. */
-    static Work of(Bundle bundle) {
+    public static Work of(Bundle bundle) {
         return new Work(
                 bundle.kind() == Bundle.Kind.QUERY ? 1 : bundle.count(),
                 bundle.encoded().length() + (long) OVERHEAD);
     }
 
-    static Work of(List<Bundle> bundles) {
+    public static Work of(List<Bundle> bundles) {
         Work all = NONE;
         for (Bundle bundle : bundles) {
             all = all.plus(of(bundle));
@@ -25,15 +25,15 @@ record Work(long commands, long bytes) {
         return all;
     }
 
-    Work plus(Work more) {
+    public Work plus(Work more) {
         return new Work(commands + more.commands, bytes + more.bytes);
     }
 
-    Work minus(Work part) {
+    public Work minus(Work part) {
         return new Work(commands - part.commands, bytes - part.bytes);
     }
 
-    boolean fits(Work limit) {
+    public boolean fits(Work limit) {
         return commands <= limit.commands && bytes <= limit.bytes;
     }
 }
