@@ -43,6 +43,7 @@ final class Catchup {
     private final ViewChanger changer;
     private final PbftCompaction compaction;
     private final PeerContact contact;
+    private final LagWatch lag;
     private final SortedMap<Integer, Peer> peers = new TreeMap<>();
 
     private long emptySlotsSince = Long.MIN_VALUE; // a monotonic clock may be negative
@@ -106,6 +107,7 @@ final class Catchup {
         this.changer = changer;
         this.compaction = compaction;
         this.contact = contact;
+        this.lag = new LagWatch(core.config);
         // The groups of a node begin with different sources, and so use all its links.
         this.sources = core.context.group();
     }
@@ -236,7 +238,7 @@ final class Catchup {
         return oldest == null || proposal == null ? null : oldest.body(proposal.digest());
     }
 
-    /** The replica to ask for decided slots; 0 for none. While slots arrive, none is asked. */
+    /** The replica to ask for decided slots; 0 for none. While slots arrive in time, none is asked. */
     private int nextSource() {
         Set<Integer> further = new TreeSet<>();
         peers.forEach((node, peer) -> {
@@ -256,6 +258,13 @@ final class Catchup {
             waitForAnswer(0);
         }
         hasAsked &= !further.isEmpty();
+        if (core.config.rotates()
+                && lag.missesGoal(execution.executed(), contact.executedByOthers(), core.now())
+                && further.size() > 1
+                && !contact.thinLinks()) {
+            further.remove(core.view.primary());
+            pauseLeft = 0;
+        }
         if (pauseLeft > 0 || execution.congested() || core.reserve.usedUp()) {
             return 0;
         }

@@ -3,6 +3,7 @@ package io.concordat.pbft;
 import io.concordat.batch.Batch;
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.LocalOverrides;
+import io.concordat.change.internal.Rotation;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
@@ -18,6 +19,7 @@ import io.concordat.protocol.ProtocolStart;
  * @param complains whether the revision has the COMPLAINT message
  * @param requestNanos T, the patience of {@link PrimaryMonitor} in a calm group
  * @param longestNanos the longest that its timer runs in real time
+ * @param rotationNanos the agreed length of a turn; {@link Long#MAX_VALUE} without rotation
  * @param beatNanos between two beats while requests wait
  * @param checkpointEvery slots between checkpoints
  * @param window slots above the stable checkpoint that may be agreed on
@@ -31,6 +33,7 @@ record PbftConfig(
         boolean complains,
         long requestNanos,
         long longestNanos,
+        long rotationNanos,
         long beatNanos,
         int checkpointEvery,
         int window,
@@ -68,6 +71,7 @@ record PbftConfig(
                 EpochSettings.decode(settings).revision() >= Complaints.SINCE_REVISION,
                 request,
                 Math.max(LEAST_BOUND_NANOS, request << MAX_DOUBLINGS),
+                Rotation.intervalNanos(settings),
                 Math.min(BEAT_NANOS, request / 4),
                 every,
                 2 * every,
@@ -106,6 +110,10 @@ record PbftConfig(
                     + " bytes, and limits.peer-frame-bytes is " + limits.peerFrameBytes()
                     + ". Lower limits.batch-bytes or raise the limit.");
         }
+    }
+
+    boolean rotates() {
+        return rotationNanos != Long.MAX_VALUE;
     }
 
     /** T, doubled so many times. */

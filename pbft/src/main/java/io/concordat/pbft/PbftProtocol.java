@@ -5,7 +5,6 @@ import io.concordat.batch.LogEntry;
 import io.concordat.batch.internal.AdmittedForward;
 import io.concordat.batch.internal.RequestWatcher;
 import io.concordat.batch.internal.Work;
-import io.concordat.change.internal.Rotation;
 import io.concordat.error.ErrorCode;
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Body;
@@ -48,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  * of its replica.
  */
 public final class PbftProtocol implements Protocol, RequestWatcher, ResizableCache {
+    /** A needless copy of so many bytes does not hold up a thin link. */
+    private static final int SMALL_ROUND_BYTES = 16 << 10;
 
     private final PbftCore core;
     private final long epoch;
@@ -79,6 +80,7 @@ public final class PbftProtocol implements Protocol, RequestWatcher, ResizableCa
     private long executed;
     private long executedAtTick;
     private long handedAtTick;
+    private long roundAtTick;
     private Set<Integer> inTransit = Collections.emptySortedSet();
 
     public PbftProtocol(ProtocolStart start) {
@@ -88,8 +90,8 @@ public final class PbftProtocol implements Protocol, RequestWatcher, ResizableCa
         this.requests = new PendingRequests(core);
         this.execution = new SlotExecution(core, start, requests);
         this.monitor = new PrimaryMonitor(core.config);
-        this.incumbency = new Incumbency(core.view, Rotation.intervalNanos(start.settings()));
         this.contact = new PeerContact(core);
+        this.incumbency = new Incumbency(core, contact);
         this.agreement = new Agreement(core, execution, contact);
         this.checkpoints = new Checkpoints(core, execution);
         this.stall = new StallWatch(core, execution, checkpoints);
@@ -139,6 +141,7 @@ public final class PbftProtocol implements Protocol, RequestWatcher, ResizableCa
     private void watchPrimary() {
         core.time.excuse(monitor.uncounted(core.now()), core.now());
         long round = changer.newViewDue() ? 0 : requests.round();
+        incumbency.tick(round);
         int primary = core.view.primary();
         Awaited ofView = round == 0 ? Awaited.NOTHING : Awaited.ROUND;
         boolean idle = requests.watchesRequests() && !agreement.inFlight() && execution.executed() == executedAtTick;
@@ -156,15 +159,22 @@ public final class PbftProtocol implements Protocol, RequestWatcher, ResizableCa
                         contact.heardAt(primary),
                         changer.fault()));
         handedAtTick = execution.handed();
-        if (monitor.takeForward() && core.view.active() && primary != core.self) {
+        boolean atOnce = round != 0 && round != roundAtTick && passesOnAtOnce();
+        roundAtTick = round;
+        if ((monitor.takeForward() || atOnce) && core.view.active() && primary != core.self) {
             requests.forward(primary, execution.executed());
         }
         String unfit = unfitToLead();
         if (unfit == null) {
             changer.tick(suspicion);
         } else {
-            changer.giveUp("its primary, node " + core.self + ", " + unfit);
+            changer.giveUp(PrimaryMonitor.about(core.self, unfit));
         }
+    }
+
+    /** Clients send to the primary of the last turn until an answer names the next one. */
+    private boolean passesOnAtOnce() {
+        return incumbency.ledLastTurn() && requests.roundBytes() <= SMALL_ROUND_BYTES;
     }
 
     private Standing standing() {
@@ -189,6 +199,8 @@ public final class PbftProtocol implements Protocol, RequestWatcher, ResizableCa
             return "has handed over or restarted";
         } else if (avoidsLeading) {
             return "has another state than a quorum";
+        } else if (core.config.rotates() && core.now() - core.view.since() < core.config.requestNanos() / 2) {
+            return null; // the last primary may have left it behind on purpose, to take its turn away
         }
         return contact.executedByOthers() - execution.executed() > core.config.window() ? "is far behind" : null;
     }
@@ -209,10 +221,12 @@ public final class PbftProtocol implements Protocol, RequestWatcher, ResizableCa
     /** Ends a step. {@code low}: the stable checkpoint before it. */
     private void finish(long low) {
         agreement.acceptInTurn();
+        if (core.view.active() || changer.newViewDue()) {
+            incumbency.stepped(execution.executed() > executed);
+        }
         if (execution.executed() > executed) {
             executed = execution.executed();
             checkpoints.settle();
-            incumbency.decided(core.now());
         }
         if (core.slots.low() > low) {
             agreement.resume(changer.begun());
@@ -272,10 +286,11 @@ public final class PbftProtocol implements Protocol, RequestWatcher, ResizableCa
                 recovery.lost());
     }
 
-    /** A replica between views does not vote, and so is not ready. */
+    /** A replica between views does not vote, and so is not ready, except for the moment between two turns. */
     @Override
     public int servingLeader() {
-        return contact.hasQuorum() ? leader() : 0;
+        int serving = incumbency.handsOver() ? core.view.primary() : leader();
+        return contact.hasQuorum() ? serving : 0;
     }
 
     @Override

@@ -96,6 +96,11 @@ final class PeerContact {
         return links.values().stream().anyMatch(TransitClock::inTransit);
     }
 
+    /** Whether so many links have a frame in transit that Byzantine members alone cannot pretend it. */
+    boolean thinLinks() {
+        return links.values().stream().filter(TransitClock::inTransit).count() >= core.quorums.oneCorrect();
+    }
+
     /** The time by which to wait for a batch from or to {@code node}. */
     long linkTime(int node) {
         return link(node).at(core.now());

@@ -152,7 +152,12 @@ final class PrimaryMonitor {
         if (reason != null || seen.awaited() == Awaited.NEW_VIEW) {
             calmSince = now;
         }
-        return reason == null ? null : "its primary, node " + seen.primary() + ", " + reason;
+        return reason == null ? null : about(seen.primary(), reason);
+    }
+
+    /** Why a view ends, for the log. {@code reason}: the rest of the sentence. */
+    static String about(int primary, String reason) {
+        return "its primary, node " + primary + ", " + reason;
     }
 
     /** Without complaints, a member that alone misses the beats would leave its view alone. */

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * ViewChangeRules} says what must be proposed again.
  */
 final class ViewChanger {
+    /** Without rotation, a returning replica waits at most so many times as long as at first: 43 minutes by default. */
+    private static final int LONGEST_RETURN = 256;
+
     private final PbftCore core;
     private final Checkpoints checkpoints;
     private final Agreement agreement;
@@ -35,6 +38,9 @@ final class ViewChanger {
     private final SortedSet<Integer> silent = new TreeSet<>();
     /** Replicas that lost their state and do not vote again yet. */
     private final SortedSet<Integer> returning = new TreeSet<>();
+
+    /** For each replica that this primary has followed: how old a view must be before it follows that one again. */
+    private final SortedMap<Integer, Long> followsAtAge = new TreeMap<>();
 
     private long followAgainAt = Long.MIN_VALUE;
     private @Nullable ViewChange own;
@@ -160,10 +166,20 @@ final class ViewChanger {
         if (proof != null) {
             // Others may have seen fewer: a Byzantine replica may complain only to this one.
             core.out.send(proof);
-            core.out.because(
-                    grievance != null ? grievance : "nodes " + proof.signers() + " complain about its primary");
+            because("nodes " + proof.signers() + " complain about its primary, node "
+                    + core.quorums.primary(proof.term()));
             leave(proof.term() + 1, proof);
         }
+    }
+
+    /** Complaints carry no reason, so this replica names its own if it has one, and else what the others have done. */
+    private void because(String ofOthers) {
+        String fault = fault();
+        if (fault == null && incumbency.nearlyOver()) {
+            fault = Incumbency.HAD_ITS_TURN;
+        }
+        String seen = fault == null ? ofOthers : PrimaryMonitor.about(core.view.primary(), fault);
+        core.out.because(grievance != null ? grievance : seen);
     }
 
     /** Leaves the view without other complaints. If this is the primary, the backups follow it without a timeout. */
@@ -216,10 +232,23 @@ final class ViewChanger {
         }
         // Replicas leave only for the view after one that has begun: PbftStateLossRecovery.firstView relies on it.
         long next = PbftStateLossRecovery.firstView(core.view.number());
-        if (changes.values().stream().anyMatch(change -> change.statement().view() == next)) {
-            core.out.because("a member waits alone for the next view");
-            leave(next);
+        for (ViewChange change : changes.values()) {
+            int member = change.statement().signer();
+            long age = followsAtAge.getOrDefault(member, 0L);
+            if (change.statement().view() == next && core.now() - core.view.since() >= Math.min(age, longestReturn())) {
+                if (core.config.complains()) {
+                    // A state loss cannot be proved, and one that is pretended must not keep ending views.
+                    followsAtAge.put(member, 4 * Math.min(Math.max(age, core.config.returnNanos()), longestReturn()));
+                }
+                giveUp("node " + member + " waits alone for the next view");
+                return;
+            }
         }
+    }
+
+    /** With rotation, a replica that keeps returning soon shortens no turn at all. */
+    private long longestReturn() {
+        return core.config.rotates() ? incumbency.turnNanos() : LONGEST_RETURN * core.config.returnNanos();
     }
 
     private void leave(long next) {
@@ -235,6 +264,7 @@ final class ViewChanger {
         grievance = null;
         endOfLastView = proof;
         begun = null;
+        incumbency.leaves();
         core.view.leaveFor(next);
         List<PreparedCertificate> prepared = new ArrayList<>();
         for (Slot slot : core.slots.all()) {
@@ -289,7 +319,7 @@ final class ViewChanger {
         }
         long joined = viewOfOthers();
         if (joined > core.view.number()) {
-            core.out.because(core.quorums.oneCorrect() + " other replicas have left it");
+            because(core.quorums.oneCorrect() + " other replicas have left it");
             leave(joined);
             return;
         }

@@ -16,6 +16,7 @@ import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.pbft.TestGroup.Flight;
 import io.concordat.protocol.Protocol.Role;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A replica that lost its state returns: what it signed before still exists and must stay true. */
@@ -131,6 +132,30 @@ class StateLossTest {
                         .flatMap(b -> b.bundles().stream())
                         .distinct())
                 .hasSize(50);
+    }
+
+    @Test
+    void pretendedLossesEndViewsEverMoreRarely() {
+        BusyGroup busy = new BusyGroup(group, Map.of("pbft.request-timeout", "200ms"));
+        group.member(3).crash();
+
+        busy.passWithPretendedLosses(3, 50_000);
+
+        assertThat(List.of(1, 5, 9))
+                .as("the seconds for which node 2 has led")
+                .extracting(view -> busy.millisOf(view) / 1_000)
+                .containsExactly(1L, 4L, 16L);
+    }
+
+    @Test
+    void aMemberReturnsAlthoughEveryPrimaryHasFollowedItBefore() {
+        BusyGroup busy = new BusyGroup(group, Map.of("pbft.request-timeout", "200ms"));
+        for (int loss = 0; loss < 5; loss++) {
+            group.member(3).wipe();
+            group.member(3).start();
+            busy.pass(5_000);
+            assertThat(group.member(3).protocol.status().stateLost()).isFalse();
+        }
     }
 
     @Test
