@@ -8,14 +8,15 @@
 # correct ones reacted as expected. With f+1 Byzantine replicas that cooperate, agreement must break.
 . "$(dirname "$0")/../lib/lib.sh"
 SEEDS=$(scaled 50 2)
+AGAINST_SERVICE="late-proposals stalled-proposals late-quorums late-views padded-batches only-forwards pretended-loss unwanted-batches log-requests forward-flood hoarding"
 KINDS="equivocating-proposal double-vote equivocating-view-change silent selectively-silent slow-primary
   forged-signature foreign-key replay wrong-digest wrong-checkpoint false-transfer garbage malformed-lengths flood
   far-future censor colluding-client false-replies state-loss mutation
   false-hello false-clock hidden-certificate old-bundles false-events useless-proofs stale-answers forged-handover
-  false-complaints replayed-complaints forged-complaints"
+  false-complaints replayed-complaints forged-complaints $AGAINST_SERVICE"
 EVIDENCE=" equivocating-proposal double-vote equivocating-view-change wrong-checkpoint "
 OVERCOME=" silent selectively-silent slow-primary censor false-replies state-loss false-hello hidden-certificate old-bundles false-events stale-answers "
-OVERCOME+="false-complaints replayed-complaints "
+OVERCOME+="false-complaints replayed-complaints $AGAINST_SERVICE "
 
 # cell KIND NODES: half of the seeds under all faults, half without any
 cell() {

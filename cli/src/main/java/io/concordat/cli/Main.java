@@ -36,6 +36,7 @@ import io.concordat.cli.reference.ReferenceCommands.CompletionCommand;
 import io.concordat.cli.reference.ReferenceCommands.ErrorsCommand;
 import io.concordat.cli.services.CounterCommands;
 import io.concordat.cli.services.LimitCommands;
+import io.concordat.cli.simulate.RobustnessCommand;
 import io.concordat.cli.simulate.SimCommand;
 import io.concordat.cli.simulate.TwinsCommand;
 import io.concordat.error.ErrorCode;
@@ -262,6 +263,7 @@ public final class Main implements Runnable {
         all.put("yardstick", YardstickCommand.class);
         all.put("sim", SimCommand.class);
         all.put("twins", TwinsCommand.class);
+        all.put("robustness", RobustnessCommand.class);
         all.put("jepsen", JepsenCommand.class);
         all.put("verify", VerifyCommand.class);
         all.put("evidence", EvidenceCommand.class);

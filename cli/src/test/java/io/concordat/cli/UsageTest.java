@@ -83,6 +83,7 @@ class UsageTest {
                         "sim --protocol pbft --seeds 1..2 --byzantine silent --byzantine-nodes 4",
                         "4 Byzantine nodes among 4"),
                 Arguments.of("twins --twins 0", "twins"),
+                Arguments.of("robustness 5:censor", "member"),
                 Arguments.of("init", "DIR"),
                 Arguments.of("init HOME/c --nodes none", "'none'"),
                 Arguments.of("init HOME/c --nodes 0", "1 to 63"),

@@ -25,7 +25,7 @@ final class PackageOrder {
             "net",
             "peer client guest handshake trust tls certificate frame socket",
             "simulation",
-            "shrinking twins restore faults clients cluster monitor world plan byzantine invariants machines"
+            "shrinking twins restore robustness faults clients cluster monitor world plan byzantine invariants machines"
                     + " network disk cpu protocol time");
 
     private static final Pattern INTERNAL =

@@ -3,6 +3,7 @@ package io.concordat.simulation.internal.byzantine;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.ByzantineBehaviour.ColludingClient;
 import io.concordat.simulation.ByzantineBehaviour.Scope;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param messagesPerSecond what a flooding replica sends to each of the others
  * @param client null when no client colludes
  * @param attacks on fields of messages, over all starts of the node
+ * @param begun until it is true, the node passes its events and messages on unchanged
  */
-public record ByzantineContext(int messagesPerSecond, @Nullable ColludingClient client, FieldAttacks attacks) {
+public record ByzantineContext(
+        int messagesPerSecond, @Nullable ColludingClient client, FieldAttacks attacks, BooleanSupplier begun) {
     public ByzantineContext {
         if (messagesPerSecond < 1) {
             throw new IllegalArgumentException("a flood of " + messagesPerSecond + " messages per second");
@@ -24,6 +27,7 @@ public record ByzantineContext(int messagesPerSecond, @Nullable ColludingClient 
         this(
                 messagesPerSecond,
                 client,
-                new FieldAttacks(Scope.of(SeededRandom.fromEntropy().nextLong())));
+                new FieldAttacks(Scope.of(SeededRandom.fromEntropy().nextLong())),
+                () -> true);
     }
 }

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -42,7 +43,7 @@ public final class ByzantineHosts {
         Transport transport = setup.transport();
         for (ByzantineKind kind : chosen) {
             Changes changes = kind.newBehaviour().changes(setup, context, () -> listener.accept(kind));
-            transport = changes == null ? transport : new TamperingTransport(transport, changes);
+            transport = changes == null ? transport : new TamperingTransport(transport, changes.once(context.begun()));
         }
         ProtocolFactory protocol = new ProtocolFactory.Forwarding(setup.protocol()) {
             @Override
@@ -84,13 +85,21 @@ public final class ByzantineHosts {
 
     /** A simulated replica that behaves in all these ways. */
     public static ByzantineBehaviour behaviour(ByzantineKind... kinds) {
-        return new Simulated(List.of(kinds), new FieldAttacks(Scope.of(0)));
+        return behaviour(List.of(kinds), FLOOD_PER_SECOND, () -> true);
     }
 
-    private record Simulated(List<ByzantineKind> kinds, FieldAttacks attacks) implements ByzantineBehaviour {
+    /** As above, with the values of a {@link ByzantineContext}. */
+    public static ByzantineBehaviour behaviour(
+            List<ByzantineKind> kinds, int messagesPerSecond, BooleanSupplier begun) {
+        return new Simulated(kinds, new FieldAttacks(Scope.of(0)), messagesPerSecond, begun);
+    }
+
+    private record Simulated(
+            List<ByzantineKind> kinds, FieldAttacks attacks, int messagesPerSecond, BooleanSupplier begun)
+            implements ByzantineBehaviour {
         @Override
         public ByzantineBehaviour begin(Scope scope) {
-            return new Simulated(kinds, new FieldAttacks(scope));
+            return new Simulated(kinds, new FieldAttacks(scope), messagesPerSecond, begun);
         }
 
         @Override
@@ -116,13 +125,17 @@ public final class ByzantineHosts {
         @Override
         public HostSetup apply(HostSetup correct, Runnable deviated, ColludingClient client) {
             return host(
-                    correct, kinds, kind -> deviated.run(), new ByzantineContext(FLOOD_PER_SECOND, client, attacks));
+                    correct,
+                    kinds,
+                    kind -> deviated.run(),
+                    new ByzantineContext(messagesPerSecond, client, attacks, begun));
         }
     }
 
     /** A correct replica whose events and messages pass through behaviours, one after another. */
     private static final class ByzantineProtocol extends ForwardingProtocol {
         private final Protocol correct;
+        private final BooleanSupplier begun;
         private final List<Active> active = new ArrayList<>();
         private final Effects effects = new Effects();
         private final List<Effect.Send> sent = new ArrayList<>();
@@ -147,10 +160,15 @@ public final class ByzantineHosts {
                 changed = one.behaviour.start(changed, one.replica);
             }
             this.correct = factory.start(changed);
+            this.begun = context.begun();
         }
 
         @Override
         public void step(long now, Event event, Effects out) {
+            if (!begun.getAsBoolean()) {
+                correct.step(now, event, out);
+                return;
+            }
             Event changed = event;
             for (Active one : active) {
                 one.replica.at(now);
@@ -230,7 +248,7 @@ public final class ByzantineHosts {
 
         @Override
         public long proposableTime(long now) {
-            return correct.proposableTime(clock(now));
+            return correct.proposableTime(begun.getAsBoolean() ? clock(now) : now);
         }
     }
 }

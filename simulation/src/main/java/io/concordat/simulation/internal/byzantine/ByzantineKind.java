@@ -31,7 +31,6 @@ import io.concordat.simulation.internal.byzantine.Omission.Censor;
 import io.concordat.simulation.internal.byzantine.Omission.FalseClock;
 import io.concordat.simulation.internal.byzantine.Omission.SelectivelySilent;
 import io.concordat.simulation.internal.byzantine.Omission.Silent;
-import io.concordat.simulation.internal.byzantine.Omission.SlowPrimary;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -47,7 +46,7 @@ public enum ByzantineKind {
     SILENT("B4", Reaction.OVERCOME, Silent::new),
     SELECTIVELY_SILENT("B5", Reaction.OVERCOME, SelectivelySilent::new),
     /** Just under the timeout. */
-    SLOW_PRIMARY("B6", Reaction.OVERCOME, SlowPrimary::new),
+    SLOW_PRIMARY("B6", Reaction.OVERCOME, () -> Delay.ofProposals(85)),
     FORGED_SIGNATURE("B7", Reaction.REFUSED, ForgedSignature::new),
     FOREIGN_KEY("B8", Reaction.REFUSED, ForeignKey::new),
     REPLAY("B9", Reaction.REFUSED, Replay::new),
@@ -81,7 +80,20 @@ public enum ByzantineKind {
     FORGED_HANDOVER("B30", Reaction.REFUSED, ForgedHandover::new),
     FALSE_COMPLAINTS("B31", Reaction.OVERCOME, FalseComplaints::new),
     REPLAYED_COMPLAINTS("B32", Reaction.OVERCOME, ReplayedComplaints::new),
-    FORGED_COMPLAINTS("B33", Reaction.REFUSED, ForgedComplaints::new);
+    FORGED_COMPLAINTS("B33", Reaction.REFUSED, ForgedComplaints::new),
+    /** Far under the timeout. */
+    LATE_PROPOSALS("B34", Reaction.OVERCOME, () -> Delay.ofProposals(5)),
+    /** Far over the timeout, but within what a thin link is allowed. */
+    STALLED_PROPOSALS("B35", Reaction.OVERCOME, () -> Delay.ofProposals(600)),
+    LATE_QUORUMS("B36", Reaction.OVERCOME, () -> Delay.ofQuorums(20)),
+    LATE_VIEWS("B37", Reaction.OVERCOME, () -> Delay.ofViews(85)),
+    PADDED_BATCHES("B38", Reaction.OVERCOME, PaddedBatches::new),
+    ONLY_FORWARDS("B39", Reaction.OVERCOME, OnlyForwards::new),
+    PRETENDED_LOSS("B40", Reaction.OVERCOME, PretendedLoss::new),
+    UNWANTED_BATCHES("B41", Reaction.OVERCOME, UnwantedBatches::new),
+    LOG_REQUESTS("B42", Reaction.OVERCOME, LogRequests::new),
+    FORWARD_FLOOD("B43", Reaction.OVERCOME, ForwardFlood::new),
+    HOARDING("B44", Reaction.OVERCOME, Hoarding::new);
 
     /** How correct members react to a behaviour. */
     public enum Reaction {

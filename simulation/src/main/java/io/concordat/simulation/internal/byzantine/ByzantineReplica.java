@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.byzantine;
 
+import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.HostSetup;
@@ -70,6 +71,15 @@ final class ByzantineReplica {
         return status.get().term();
     }
 
+    /** 0 between two views. */
+    int primary() {
+        return status.get().leader();
+    }
+
+    boolean isBackup() {
+        return primary() != 0 && primary() != start.self();
+    }
+
     long executed() {
         return status.get().commitIndex();
     }
@@ -125,6 +135,18 @@ final class ByzantineReplica {
     void replace(Effect.Send correct, Message other) {
         deviated();
         next.accept(new Effect.Send(correct.to(), other, correct.afterSeq()));
+    }
+
+    /** Adds a bundle before those of a proposal, if the batch has room. */
+    Event withBundle(Event.Proposed proposed, Bundle first) {
+        List<Bundle> all = new ArrayList<>(List.of(first));
+        all.addAll(proposed.bundles());
+        long size = all.stream().mapToLong(b -> b.encoded().length() + 4L).sum();
+        if (size > start.limits().batchBytes()) {
+            return proposed;
+        }
+        deviated();
+        return new Event.Proposed(proposed.proposalId(), proposed.wallMillis(), all);
     }
 
     /** Counts a deviation that sends nothing. */

@@ -80,8 +80,7 @@ final class ExcessMessages {
 
         private final Sample<Message> own = new Sample<>(KEPT, 100);
         private final Sample<Message> requests = new Sample<>(KEPT, 100);
-        private long last = -1;
-        private long owed;
+        private final Pace pace = new Pace();
 
         @Override
         void send(Effect.Send send, ByzantineReplica replica) {
@@ -99,11 +98,7 @@ final class ExcessMessages {
 
         @Override
         void tick(ByzantineReplica replica) {
-            long passed = last < 0 ? 0 : Math.min(replica.now() - last, 100_000_000);
-            last = replica.now();
-            owed += passed * replica.context.messagesPerSecond();
-            while (owed >= 1_000_000_000) {
-                owed -= 1_000_000_000;
+            for (long due = pace.due(replica, 1); due > 0; due--) {
                 replica.sendAll(next(replica));
             }
         }
@@ -167,20 +162,12 @@ final class ExcessMessages {
             }
         }
 
-        /** Adds an old bundle before the new ones, if the batch has room. */
         private Event again(Event.Proposed proposed, ByzantineReplica replica) {
             Bundle first = old.isEmpty() ? null : old.any(replica);
             if (first == null || proposed.bundles().contains(first) || !replica.chance(PERCENT)) {
                 return proposed;
             }
-            List<Bundle> all = new ArrayList<>(List.of(first));
-            all.addAll(proposed.bundles());
-            long size = all.stream().mapToLong(b -> b.encoded().length() + 4L).sum();
-            if (size > replica.start.limits().batchBytes()) {
-                return proposed;
-            }
-            replica.deviated();
-            return new Event.Proposed(proposed.proposalId(), proposed.wallMillis(), all);
+            return replica.withBundle(proposed, first);
         }
 
         @Override

@@ -8,14 +8,12 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Behaviours that withhold, delay or reorder what a correct replica sends. */
+/** Behaviours that withhold or reorder what a correct replica sends. */
 final class Omission {
     private Omission() {}
 
@@ -133,34 +131,6 @@ final class Omission {
         @Override
         void send(Effect.Send send, ByzantineReplica replica) {
             replica.deviated();
-        }
-    }
-
-    /** B6: a primary that proposes everything, but just before the request timeout. */
-    static final class SlowPrimary extends Behaviour {
-        private static final String TIMEOUT = "pbft.request-timeout";
-        private static final int OF_TIMEOUT_PERCENT = 85;
-
-        private final Deque<Late> late = new ArrayDeque<>();
-
-        private record Late(long at, Effect.Send send) {}
-
-        @Override
-        void send(Effect.Send send, ByzantineReplica replica) {
-            if (send.message() instanceof PrePrepare) {
-                long timeout = replica.start.settings().durationNanos(TIMEOUT, "2s");
-                replica.deviated();
-                late.addLast(new Late(replica.now() + timeout * OF_TIMEOUT_PERCENT / 100, send));
-            } else {
-                replica.pass(send);
-            }
-        }
-
-        @Override
-        void tick(ByzantineReplica replica) {
-            while (!late.isEmpty() && late.peekFirst().at() <= replica.now()) {
-                replica.pass(late.removeFirst().send());
-            }
         }
     }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /** The transport of a node that changes what it sends, outside the protocol. */
 final class TamperingTransport implements Transport {
@@ -38,6 +39,27 @@ final class TamperingTransport implements Transport {
 
         default List<Frame> toClient(Bytes key, Frame correct) {
             return List.of(correct);
+        }
+
+        /** These changes, but none before {@code begun} is true. */
+        default Changes once(BooleanSupplier begun) {
+            Changes later = this;
+            return new Changes() {
+                @Override
+                public PeerHello hello(int node, PeerHello correct) {
+                    return begun.getAsBoolean() ? later.hello(node, correct) : correct;
+                }
+
+                @Override
+                public List<Frame> toNode(int node, Frame correct) {
+                    return begun.getAsBoolean() ? later.toNode(node, correct) : List.of(correct);
+                }
+
+                @Override
+                public List<Frame> toClient(Bytes key, Frame correct) {
+                    return begun.getAsBoolean() ? later.toClient(key, correct) : List.of(correct);
+                }
+            };
         }
     }
 

@@ -39,6 +39,7 @@ public final class SimulatedNetwork {
     private final List<PeerConnection> connections = new ArrayList<>();
     private final List<ClientLink> clientLinks = new ArrayList<>();
     private final Set<Integer> ordinaryClients = new TreeSet<>();
+    private final Set<Integer> claimingTransit = new TreeSet<>();
     private long connectionsSoFar;
     private Admission admission = (a, b) -> true;
     private NetworkObserver observer = (from, to, frame) -> {};
@@ -80,6 +81,11 @@ public final class SimulatedNetwork {
     /** All that {@code machine} sends, on any lane and to clients, shares this bandwidth; 0 for no limit. */
     public void limitUplink(int machine, long bytesPerSecond) {
         uplinks[machine].limit(bytesPerSecond);
+    }
+
+    /** From now on {@code node} tells its peers that a frame is in transit. A real transport cannot verify that. */
+    public void claimTransit(int node) {
+        claimingTransit.add(node);
     }
 
     /** A wrong MTU between {@code node} and all other nodes, in both directions; 0 for none. Clients are spared. */
@@ -366,7 +372,9 @@ public final class SimulatedNetwork {
         @Override
         public boolean inTransit(int peer, Lane lane) {
             PeerConnection connection = network.between(node, peer);
-            return connection != null && connection.contains(this) && connection.inTransit(lane);
+            return connection != null
+                    && connection.contains(this)
+                    && (connection.inTransit(lane) || network.claimingTransit.contains(peer));
         }
 
         @Override

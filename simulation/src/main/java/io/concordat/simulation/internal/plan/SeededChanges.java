@@ -30,7 +30,7 @@ public record SeededChanges(
         }
         List<ChangeKind> allowed = plan.possibleChanges();
         if (allowed.isEmpty() || (random.chance(0.25) && !plan.changesInEverySeed)) {
-            return new SeededChanges(List.of(), 1, false, Revisions.NEWEST, List.of());
+            return new SeededChanges(List.of(), plan.groups, false, Revisions.NEWEST, List.of());
         }
         double share = allowed.size() < FEW_KINDS ? 1 : random.between(20, 100) / 100.0;
         List<ChangeKind> kinds =

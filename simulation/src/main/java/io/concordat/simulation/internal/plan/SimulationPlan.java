@@ -25,6 +25,10 @@ public final class SimulationPlan implements Cloneable {
     public final ProtocolFactory protocol;
     public int nodes = 3;
     public int clients = 3;
+
+    /** Of a seed without changes that is not a busy one. */
+    public int groups = 1;
+
     public long nanos = 20_000_000_000L;
     public Set<FaultKind> faults = FaultKind.ALL;
     public Set<ChangeKind> changes = Set.of();
@@ -62,6 +66,10 @@ public final class SimulationPlan implements Cloneable {
     public boolean sync = true;
     public Trace trace = Trace.NONE;
     public int byzantineNodes;
+
+    /** Which nodes those are; empty lets the seed choose. */
+    public List<Integer> byzantineMembers = List.of();
+
     public boolean hostileClient;
     public List<ByzantineBehaviour> behaviours = List.of();
     public Signatures signatures = Signatures.HASHES;

@@ -58,7 +58,7 @@ public final class ByzantineAssignment {
         int rotation = random.below(100) < FIRST_PERCENT ? 0 : random.below(plan.nodes);
         Collections.rotate(nodes, rotation);
         for (int i = 0; i < plan.byzantineNodes; i++) {
-            assign(nodes.get(i));
+            assign((plan.byzantineMembers.isEmpty() ? nodes : plan.byzantineMembers).get(i));
         }
     }
 

@@ -1,0 +1,24 @@
+package io.concordat.simulation.internal.robustness;
+
+import io.concordat.simulation.SimulationResult.Violation;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * What the correct clients got while a fault lasted.
+ *
+ * @param percent of their replies a second before the fault
+ * @param worstClientPercent the same for the client that has lost the most
+ * @param failures commands that were refused, or whose outcome is unknown
+ * @param views that have ended, in the group with the most
+ * @param peerBytes the most memory that a faulty member has occupied at a correct one
+ * @param violations of the simulator's invariants
+ */
+public record ServiceLevel(
+        double percent,
+        double worstClientPercent,
+        Duration longestWait,
+        long failures,
+        long views,
+        long peerBytes,
+        List<Violation> violations) {}
