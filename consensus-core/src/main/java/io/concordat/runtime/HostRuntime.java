@@ -39,6 +39,19 @@ public interface HostRuntime extends AutoCloseable {
     /** Runs tasks in parallel and in any order; for signatures. */
     Executor pool();
 
+    /** How many tasks of the {@link #pool} can run at once, as far as that is known. */
+    default int poolThreads() {
+        return 1;
+    }
+
+    /**
+     * Creates an executor for passing on the results of long work, in order. It runs them at once, unless the
+     * {@link #clock} stands still while a task runs: then each waits until the time of the work before it has passed.
+     */
+    default Executor newResultQueue() {
+        return Runnable::run;
+    }
+
     @Override
     void close();
 

@@ -37,6 +37,7 @@ public final class ThreadRuntime implements HostRuntime {
     private final RandomSource random = SeededRandom.fromEntropy();
     private final Consumer<Throwable> failures;
     private final List<ThreadLoop> loops = new ArrayList<>();
+    private final int poolThreads = Runtime.getRuntime().availableProcessors();
     private final ExecutorService pool;
     private final ElasticPool forPooledLoops;
     private @Nullable Loop timersOfPooledLoops;
@@ -51,8 +52,7 @@ public final class ThreadRuntime implements HostRuntime {
     public ThreadRuntime(String name, Consumer<Throwable> failures) {
         this.name = name;
         this.failures = failures;
-        pool = Executors.newFixedThreadPool(
-                Runtime.getRuntime().availableProcessors(), threads.factory(name + "-pool"));
+        pool = Executors.newFixedThreadPool(poolThreads, threads.factory(name + "-pool"));
         forPooledLoops = new ElasticPool(threads.factory(name + "-shared"), IDLE_THREAD);
     }
 
@@ -110,6 +110,11 @@ public final class ThreadRuntime implements HostRuntime {
     @Override
     public Executor pool() {
         return this::runInPool;
+    }
+
+    @Override
+    public int poolThreads() {
+        return poolThreads;
     }
 
     private void runInPool(Runnable task) {

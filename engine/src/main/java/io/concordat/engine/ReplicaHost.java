@@ -254,6 +254,11 @@ public final class ReplicaHost implements AutoCloseable {
                 .toList();
     }
 
+    /** The bytes of the messages and proposals of node {@code peer} that wait in this node's heap, in all groups. */
+    public long bytesHeldFor(int peer) {
+        return groups.node().shared().bytesHeldFor(peer);
+    }
+
     /** Whether storage or an invariant has failed: the node must be closed. */
     public boolean failed() {
         return failed.get();

@@ -61,6 +61,8 @@ final class Agreement {
     private long declaredSeq;
     /** The highest slot whose proposal has arrived in this view. */
     private long offered;
+    /** The last executed slot when the proposals were last charged; -1 if they have changed since. */
+    private long chargedAt = -1;
 
     Agreement(PbftCore core, SlotExecution execution, PeerContact contact) {
         this.core = core;
@@ -184,6 +186,7 @@ final class Agreement {
                 core.evidence(before.statement(), statement);
             }
             offered = Math.max(offered, statement.index());
+            chargedAt = -1;
             // A correct primary has fewer in flight. A dropped proposal that is needed is sent again.
             if (early.size() > 2 * core.config.open()) {
                 early.remove(early.lastKey());
@@ -191,7 +194,20 @@ final class Agreement {
         } else if (accepted.contradicts(statement)) {
             core.evidence(accepted, statement);
         } else if (!slot.has(accepted.digest())) {
+            chargedAt = -1;
             accept(slot, accepted, message.batch());
+        }
+    }
+
+    /** Ends a step: accepts the proposals that are due, and charges their primaries for all that stay in memory. */
+    void settle() {
+        acceptInTurn();
+        while (chargedAt != execution.executed()) {
+            chargedAt = execution.executed();
+            core.charges.countAccepted(chargedAt);
+            // Executed slots may have made room.
+            acceptInTurn();
+            core.charges.trimEarly(early.values());
         }
     }
 
@@ -199,7 +215,7 @@ final class Agreement {
      * Accepts new proposals in the order of their slots, each when its cluster time is plausible. Otherwise a primary
      * could propose a late time first and an early one afterwards.
      */
-    void acceptInTurn() {
+    private void acceptInTurn() {
         while (!early.isEmpty()) {
             PrePrepare first = early.values().iterator().next();
             Statement statement = first.statement();
@@ -214,6 +230,10 @@ final class Agreement {
             if (measured && !hasRoomFor(index)) {
                 return;
             }
+            if (measured && !core.charges.admit(first)) {
+                return;
+            }
+            chargedAt = -1;
             early.remove(index);
             if (measured && core.time.isOutdated(nanos)) {
                 continue;
@@ -332,6 +352,7 @@ final class Agreement {
         next = Math.max(reproposed, execution.executed()) + 1;
         core.time.viewBegan(now);
         offered = 0;
+        chargedAt = -1;
         early.clear();
         proposed.clear();
         view.proposals().forEach(this::acceptAgain);
@@ -507,6 +528,7 @@ final class Agreement {
         if (slot.decided() != null && slot.index() > execution.executed() && !hasRoomFor(slot.index())) {
             return;
         }
+        chargedAt = -1;
         slot.hold(digest, message.batch());
         Statement proposal = slot.proposalOf(core.view.number());
         if (core.view.active() && proposal != null && proposal.digest().equals(digest)) {

@@ -16,6 +16,7 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.PeerAccount;
 import io.concordat.runtime.internal.TransitClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,9 @@ final class Catchup {
     private static final int FETCHES_AT_ONCE = 4;
     private static final int EMPTY_WINDOWS = 4;
     private static final int MAX_BYTES = 1 << 20;
+
+    /** Of the answers to one member, so that groups that catch up leave some for the view changes of other groups. */
+    private static final long RESERVED_BYTES = PeerAccount.ANSWERS_PER_SECOND / 4;
 
     private final PbftCore core;
     private final SlotExecution execution;
@@ -74,6 +78,8 @@ final class Catchup {
         private long servedNext;
 
         private long servedAt;
+        /** Its last beat has asked for slots when its allowance was used up. */
+        private boolean deferred;
         /** Empty slots that were proposed for it since {@code emptySlotsSince}. */
         private int emptySlots;
 
@@ -120,6 +126,7 @@ final class Catchup {
      */
     void tick(boolean waiting, boolean needsCheckpoint) {
         waits = needsCheckpoint;
+        peers.forEach(this::serveDeferred);
         if (beatAt == Long.MIN_VALUE) {
             beatAt = core.now();
             tickedAt = core.now();
@@ -169,9 +176,9 @@ final class Catchup {
         return hasAsked && behind();
     }
 
-    /** Whether a replica waits for the next checkpoint. */
+    /** Whether a replica waits for the next checkpoint, or for a deferred answer. */
     boolean awaited() {
-        return peers.values().stream().anyMatch(this::waits);
+        return peers.values().stream().anyMatch(peer -> peer.deferred || waits(peer));
     }
 
     /** The last beat of a replica that has died stays here. */
@@ -317,6 +324,7 @@ final class Catchup {
     void received(int sender, Beat beat) {
         Peer peer = peers.computeIfAbsent(sender, s -> new Peer(beat, core.now() - core.config.beatNanos()));
         peer.beat = beat;
+        peer.deferred = false;
         peer.beatAt = core.now();
         core.time.beatReceived(sender, beat, core.now());
         changer.reported(sender, beat.silent(), beat.active());
@@ -359,6 +367,15 @@ final class Catchup {
         }
     }
 
+    /** Many groups of a correct member ask at the same moment, and each would wait long before it asks again. */
+    private void serveDeferred(int to, Peer peer) {
+        boolean due = peer.deferred && core.now() - peer.beatAt < core.config.idleBeatNanos();
+        peer.deferred = false;
+        if (due) {
+            serve(to, peer, peer.beat.index() + 1);
+        }
+    }
+
     /** Sends the decided slots from {@code from} on. */
     private void serve(int to, Peer peer, long from) {
         if (from <= compaction.boundary()) {
@@ -369,12 +386,18 @@ final class Catchup {
             return;
         }
         long last = execution.durable();
-        if (from > last || from < 1 || serving != null || !core.answersTo(to).any(core.now())) {
+        if (from > last || from < 1 || serving != null) {
             return;
         }
         if (from < peer.servedNext && tooSoon(peer.servedAt)) {
             return;
         }
+        if (core.answersTo(to).left(core.now()) <= RESERVED_BYTES) {
+            peer.deferred = true;
+            return;
+        }
+        // In advance, or all groups could begin to read before the first one is charged.
+        core.answersTo(to).use(MAX_BYTES);
         peer.servedNext = Long.MAX_VALUE;
         peer.servedAt = core.now();
         serving = new CatchupRead(to, peer);
@@ -406,6 +429,11 @@ final class Catchup {
             return;
         }
         serving = null;
+        long read = entries.stream().mapToLong(LogEntry::size).sum()
+                + certificates.stream()
+                        .mapToLong(each -> each.payload().length())
+                        .sum();
+        core.answersTo(under.to).correct(MAX_BYTES, read);
         int both = Math.min(entries.size(), certificates.size());
         for (int i = 0; i < both; i++) {
             LogEntry entry = entries.get(i);
@@ -414,7 +442,6 @@ final class Catchup {
             }
             CommitCertificate certificate = certificate(certificates.get(i));
             boolean more = i == both - 1 && entry.index() < execution.durable();
-            core.answersTo(under.to).use(entry.size());
             core.out.send(under.to, new Decided(certificate, entry.batch(), more));
             under.peer.servedNext = entry.index() + 1;
             under.peer.servedAt = core.now();

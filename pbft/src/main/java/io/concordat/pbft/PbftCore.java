@@ -12,11 +12,10 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.StepOutput;
 import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Allowance;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class PbftCore {
     /** Bounds what a Byzantine replica can make this one write. */
     private static final int MAX_EVIDENCE = 1_024;
-
-    /** Bytes that one replica may get as answers to small requests. */
-    static final long ANSWERS_PER_SECOND = 32 << 20;
 
     final int self;
     final GroupContext context;
@@ -45,11 +41,11 @@ final class PbftCore {
     final CurrentView view;
     final TimeBounds time;
     final SlotWindow slots;
+    final PeerCharges charges;
     final DiskReserve reserve;
     final DecidedBundles decided = new DecidedBundles();
     private final SortedSet<String> evidence = new TreeSet<>();
     private final SortedSet<Integer> provenByzantine = new TreeSet<>();
-    private final SortedMap<Integer, Allowance> answers = new TreeMap<>();
 
     private final boolean startedWithDecisions;
 
@@ -73,6 +69,7 @@ final class PbftCore {
         this.time = new TimeBounds(start.lastProposedNanos(), quorums.quorum(), config.idleBeatNanos());
         this.startedWithDecisions = start.tail().index() > 1;
         this.slots = new SlotWindow(config.window(), config.firstIndex());
+        this.charges = new PeerCharges(self, slots, limits);
         this.reserve = new DiskReserve(quorums.size());
 
         config.requireFrames(quorums, limits);
@@ -128,11 +125,9 @@ final class PbftCore {
         return true;
     }
 
-    /**
-     * A request of 100 bytes may cause an answer of a megabyte. This bounds the bytes sent to {@code member} for such.
-     */
+    /** See {@link io.concordat.runtime.internal.PeerAccount#answers}. */
     Allowance answersTo(int member) {
-        return answers.computeIfAbsent(member, m -> new Allowance(ANSWERS_PER_SECOND));
+        return charges.answersTo(member);
     }
 
     /** Whether {@code member} has signed two contradicting statements since this replica started. */

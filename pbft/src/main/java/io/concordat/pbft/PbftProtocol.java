@@ -35,10 +35,13 @@ import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotRequests;
+import io.concordat.runtime.internal.ChargesPeers;
+import io.concordat.runtime.internal.PeerAccount;
 import io.concordat.runtime.internal.ResizableCache;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * an event and returns one write and other effects. Each event goes to the part that it concerns. Confined to the loop
  * of its replica.
  */
-public final class PbftProtocol implements Protocol, RequestWatcher, ResizableCache {
+public final class PbftProtocol implements Protocol, ChargesPeers, RequestWatcher, ResizableCache {
     /** A needless copy of so many bytes does not hold up a thin link. */
     private static final int SMALL_ROUND_BYTES = 16 << 10;
 
@@ -220,7 +223,7 @@ public final class PbftProtocol implements Protocol, RequestWatcher, ResizableCa
 
     /** Ends a step. {@code low}: the stable checkpoint before it. */
     private void finish(long low) {
-        agreement.acceptInTurn();
+        agreement.settle();
         if (core.view.active() || changer.newViewDue()) {
             incumbency.stepped(execution.executed() > executed);
         }
@@ -340,6 +343,16 @@ public final class PbftProtocol implements Protocol, RequestWatcher, ResizableCa
         execution.trimBatches();
         core.decided.trim(bytes);
         checkpoints.trimProofs();
+    }
+
+    @Override
+    public void chargeTo(IntFunction<PeerAccount> accounts) {
+        core.charges.chargeTo(accounts);
+    }
+
+    @Override
+    public void releaseCharges() {
+        core.charges.release();
     }
 
     @Override

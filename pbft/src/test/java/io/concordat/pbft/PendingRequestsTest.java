@@ -17,6 +17,7 @@ import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.TestGroup.Flight;
 import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Event;
+import io.concordat.runtime.internal.PeerAccount;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -300,7 +301,7 @@ class PendingRequestsTest {
             group.member(1).step(new Event.Received(4, new Fetch(2, digest)));
         }
 
-        assertThat(group.sent).hasSizeBetween(1, (int) (PbftCore.ANSWERS_PER_SECOND / 7_000) + 1);
+        assertThat(group.sent).hasSizeBetween(1, (int) (PeerAccount.ANSWERS_PER_SECOND / 7_000) + 1);
     }
 
     /** Node 4 is Byzantine: its beats say that it lacks all open slots. */

@@ -42,7 +42,7 @@ public final class KeptSnapshots {
         this.store = opened.store();
         this.pool = runtime.pool();
         this.server = new SnapshotServer(
-                store, pool, runtime.clock(), sender, rate(node.setup().settings()));
+                store, pool, runtime.clock(), sender, peer -> node.shared().peer(peer).transfers);
         this.loop = loop;
         this.log = node.setup().disk().store();
         this.startsWithMany = store.manifests().size() > 2;
@@ -54,7 +54,7 @@ public final class KeptSnapshots {
         }
     }
 
-    /** Bytes per second of one transfer. */
+    /** Bytes per second that one transfer fetches, and that all transfers to one peer send. */
     public static long rate(Settings settings) {
         return Math.max(1, LocalOverrides.applied(settings).bytes("snapshot.transfer-rate", "64MiB"));
     }

@@ -14,6 +14,7 @@ public final class SerialExecutor {
 
     private final Executor first;
     private final Executor pool;
+    private final int perTurn;
     private final MpscQueue<Runnable> tasks = new MpscQueue<>();
     private final AtomicInteger unfinished = new AtomicInteger();
 
@@ -23,6 +24,11 @@ public final class SerialExecutor {
 
     /** Begins in {@code first}, and continues in {@code pool} when more than {@link #FEW} tasks wait. */
     public SerialExecutor(Executor first, Executor pool) {
+        this(first, pool, TURN);
+    }
+
+    SerialExecutor(Executor first, Executor pool, int perTurn) {
+        this.perTurn = perTurn;
         this.first = first;
         this.pool = pool;
     }
@@ -30,7 +36,7 @@ public final class SerialExecutor {
     public void execute(Runnable task) {
         tasks.offer(task);
         if (unfinished.getAndIncrement() == 0) {
-            first.execute(() -> turn(FEW));
+            first.execute(() -> turn(Math.min(FEW, perTurn)));
         }
     }
 
@@ -50,7 +56,7 @@ public final class SerialExecutor {
     }
 
     private void turn() {
-        turn(TURN);
+        turn(perTurn);
     }
 
     private void turn(int most) {

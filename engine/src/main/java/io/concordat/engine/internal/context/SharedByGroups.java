@@ -10,6 +10,8 @@ import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Threads and memory that the groups of a node share, so that each costs little. Thread-safe. */
 public final class SharedByGroups {
@@ -28,6 +30,9 @@ public final class SharedByGroups {
 
     private final Map<Integer, Loop> protocolLoops = new TreeMap<>();
     private final Budget pending = new Budget(0);
+    private final Map<Integer, PeerResources> peers = new ConcurrentSkipListMap<>();
+    private final AtomicInteger busyPeers = new AtomicInteger();
+    private HostSetup newest; // under this
     private long pendingBound; // under this
     private volatile NodeShares shares;
 
@@ -46,6 +51,22 @@ public final class SharedByGroups {
         pendingBound = ofNode == 0 ? whole.limits().pendingBytes() : ofNode;
         pending.resize(pendingBound);
         pending.separateParts(ofNode == 0);
+        newest = whole;
+        peers.values().forEach(peer -> peer.resize(whole));
+    }
+
+    public PeerResources peer(int node) {
+        PeerResources known = peers.get(node);
+        return known == null ? addPeer(node) : known;
+    }
+
+    private synchronized PeerResources addPeer(int node) {
+        return peers.computeIfAbsent(node, same -> new PeerResources(node, newest, inlineTime, busyPeers));
+    }
+
+    public long bytesHeldFor(int node) {
+        PeerResources known = peers.get(node);
+        return known == null ? 0 : known.account.heldBytes();
     }
 
     NodeShares shares() {

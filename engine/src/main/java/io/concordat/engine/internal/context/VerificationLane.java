@@ -6,9 +6,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the frames of one sender, in order: small frames on the I/O thread while that has {@link InlineTime}, all
- * others in the pool. Frames count against a budget from arrival until the loop has taken them. While it is exceeded,
- * the sender's socket is not read.
+ * Verifies the frames of one connection: small frames on the I/O thread while that has {@link InlineTime}, all others
+ * on other threads. Frames count against a budget from their arrival until they are {@linkplain #settled settled}.
+ * While it is exceeded, the socket is not read.
  */
 public final class VerificationLane {
     /** Frames that follow each other faster than this are a backlog. */
@@ -19,19 +19,31 @@ public final class VerificationLane {
      */
     static final int SMALL_BYTES = 32 << 10;
 
+    /** A vote or a heartbeat is smaller. Such a frame has room for only a few signatures. */
+    static final int TINY_BYTES = 2 << 10;
+
+    /** A check that takes longer gains nothing by saving a wake-up. */
+    static final long LONG_CHECK_NANOS = 2_000_000;
+
+    /** After a long check, only tiny frames are checked inline for so many times its duration. */
+    private static final int PAUSE_FACTOR = 32;
+
+    private static final long LONGEST_PAUSE_NANOS = 1_000_000_000;
+
     private final SerialExecutor queue;
     private final InlineTime time;
     private final Budget held;
     private final long boundBytes;
     private final boolean urgent;
-    private volatile long lastEndNanos;
+    private volatile long backlogUntil;
+    private volatile long onlyTinyUntil;
     private volatile @Nullable Flow paused;
 
     /**
      * Starts nothing.
      *
      * @param boundBytes the bound of this lane, even while {@code held} leaves more
-     * @param urgent for heartbeats and votes, which must not wait in the pool behind a flood of others: a small frame
+     * @param urgent for heartbeats and votes, which must not wait in the pool behind a flood of others: a tiny frame
      *     that is not part of a backlog needs no inline time
      */
     public VerificationLane(Executor pool, InlineTime time, Budget held, long boundBytes, boolean urgent) {
@@ -40,19 +52,44 @@ public final class VerificationLane {
         this.urgent = urgent;
         this.held = held;
         this.boundBytes = boundBytes;
-        this.lastEndNanos = time.now() - 2 * BURST_NANOS;
+        this.backlogUntil = time.now() - 1;
+        this.onlyTinyUntil = backlogUntil;
     }
 
     /** On the sender's I/O thread. {@code check} must cause a call of {@link #settled} for these bytes. */
     public void submit(int bytes, Flow flow, Runnable check) {
+        submit(queue, bytes, flow, check);
+    }
+
+    /** As above, for a connection that several groups share. The frame stays in order only within {@code order}. */
+    public void submit(SerialExecutor order, int bytes, Flow flow, Runnable check) {
         held.add(bytes);
         if (held.taken() > boundBytes || held.left() < 0) {
             pause(flow);
         }
-        if (bytes <= SMALL_BYTES && (time.isLeft() || (urgent && time.now() - lastEndNanos > BURST_NANOS))) {
-            time.run(() -> queue.executeHereWhenIdle(() -> timed(check)));
+        if (mayCheckInline(bytes)) {
+            time.run(() -> checkInline(order, check));
         } else {
-            queue.execute(() -> timed(check));
+            order.execute(check);
+        }
+    }
+
+    private boolean mayCheckInline(int bytes) {
+        if (bytes > TINY_BYTES) {
+            return bytes <= SMALL_BYTES && time.now() > onlyTinyUntil && time.isLeft();
+        }
+        return time.isLeft() || (urgent && held.taken() == bytes && time.now() > backlogUntil);
+    }
+
+    private void checkInline(SerialExecutor order, Runnable check) {
+        long began = time.now();
+        order.executeHereWhenIdle(check);
+        long ended = time.now();
+        long took = ended - began;
+        // On a slow machine, the frames of a backlog are further apart.
+        backlogUntil = ended + Math.max(BURST_NANOS, Math.min(took, InlineTime.BURST_NANOS));
+        if (took > LONG_CHECK_NANOS) {
+            onlyTinyUntil = Math.max(onlyTinyUntil, ended + Math.min(LONGEST_PAUSE_NANOS, PAUSE_FACTOR * took));
         }
     }
 
@@ -61,7 +98,7 @@ public final class VerificationLane {
         queue.execute(task);
     }
 
-    /** The loop has taken {@code bytes}, or they were dropped. Any thread. */
+    /** The next stage has taken {@code bytes}, or they were dropped. Any thread. */
     public void settled(int bytes) {
         held.giveBack(bytes);
         if (paused != null && mayResume()) {
@@ -73,14 +110,6 @@ public final class VerificationLane {
     private boolean mayResume() {
         long own = held.taken();
         return own == 0 || (own <= boundBytes / 2 && held.left() >= 0);
-    }
-
-    private void timed(Runnable check) {
-        try {
-            check.run();
-        } finally {
-            lastEndNanos = time.now();
-        }
     }
 
     private void pause(Flow flow) {

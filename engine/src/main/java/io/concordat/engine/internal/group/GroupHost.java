@@ -14,7 +14,6 @@ import io.concordat.engine.HostSetup;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.context.Conditions;
 import io.concordat.engine.internal.context.GroupParts;
-import io.concordat.engine.internal.context.KeptSnapshots;
 import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.engine.internal.context.NodeShares;
 import io.concordat.engine.internal.context.OpenedGroup;
@@ -132,7 +131,6 @@ public final class GroupHost {
     }
 
     private Replica newReplica(ReplicaStart start) {
-        parts.snapshots.server.limit(KeptSnapshots.rate(start.setup().settings()));
         Replica replica = new Replica(new ReplicaContext(parts, start), start, peers, idle, new FromReplica());
         ending = new EpochEnding(replica, links, exchange);
         return replica;

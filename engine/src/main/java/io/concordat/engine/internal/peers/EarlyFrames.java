@@ -12,13 +12,17 @@ import java.util.TreeMap;
  * messages would otherwise be sent again only after a timeout. Thread-safe.
  */
 final class EarlyFrames {
+    /** A replica that has missed more must catch up anyway. */
     private static final int FRAMES_PER_PEER = 128;
-    private static final int BYTES_PER_PEER = 2 << 20;
 
     private final TreeMap<Integer, Deque<Held>> byPeer = new TreeMap<>();
     private long open = -1;
 
-    record Held(int node, Lane lane, Frame frame) {}
+    record Held(int node, PeerInbox from, Lane lane, Frame frame) {
+        void drop() {
+            from.early.giveBack(PeerInbox.weight(frame));
+        }
+    }
 
     /** Returns false if the frame is not early: the group has opened its {@code epoch}, or a later one. */
     synchronized boolean hold(long epoch, Held held) {
@@ -26,17 +30,19 @@ final class EarlyFrames {
             return false;
         }
         Deque<Held> frames = byPeer.computeIfAbsent(held.node(), node -> new ArrayDeque<>());
-        frames.addLast(held);
-        while (frames.size() > FRAMES_PER_PEER
-                || frames.stream().mapToLong(each -> each.frame().length()).sum() > BYTES_PER_PEER) {
-            frames.removeFirst();
+        while (frames.size() == FRAMES_PER_PEER || !held.from().early.take(PeerInbox.weight(held.frame()))) {
+            if (frames.isEmpty()) {
+                return true;
+            }
+            frames.removeFirst().drop();
         }
+        frames.addLast(held);
         return true;
     }
 
-    /** Returns all that are held. */
+    /** Returns all that are held. They still count in the accounts of their senders. */
     synchronized List<Held> open(long epoch) {
-        open = epoch;
+        open = Math.max(open, epoch);
         List<Held> all = byPeer.values().stream().flatMap(Deque::stream).toList();
         byPeer.clear();
         return all;

@@ -14,14 +14,12 @@ import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.engine.internal.context.PeerIncarnations;
 import io.concordat.engine.internal.context.PeerOutput;
 import io.concordat.engine.internal.context.SenderGuard;
-import io.concordat.engine.internal.context.VerificationLane;
 import io.concordat.engine.internal.epoch.EpochCodec;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.snapshot.SnapshotMessage.SnapshotCodec;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.Message.Relevance;
-import io.concordat.runtime.Budget;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
@@ -31,7 +29,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -46,19 +43,14 @@ import org.slf4j.Logger;
 public final class PeerTraffic implements PeerOutput {
     private static final Logger LOG = Logs.of(PeerTraffic.class);
 
-    private static final int LANES = Lane.values().length;
-
     private final NodeParts node;
     private final HostSetup setup;
-    private final Executor pool;
     private final Envelope.Opener engineOpener;
-    private final long laneBytes;
     private final EarlyFrames early = new EarlyFrames();
     private volatile EpochHistory known;
     private volatile @Nullable Gate gate;
     private volatile EngineSink engine = (sender, epoch, message, taken) -> taken.run();
-    private final ConcurrentMap<Integer, VerificationLane> lanes = new ConcurrentHashMap<>();
-    private final ConcurrentMap<Integer, SenderGuard> guards = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Integer, PeerInbox> inboxes = new ConcurrentHashMap<>();
     private final TreeMap<Integer, Long> byzantineReports = new TreeMap<>(); // the loop's
     private final TreeMap<Integer, Long> drops = new TreeMap<>(); // the loop's
 
@@ -87,16 +79,13 @@ public final class PeerTraffic implements PeerOutput {
         this.node = node;
         this.setup = node.setup();
         this.known = known;
-        this.pool = setup.runtime().pool();
-        this.outbox = new PeerOutbox(setup.transport(), pool, node.shared().seals);
+        this.outbox = new PeerOutbox(setup.transport(), setup.runtime().pool(), node.shared().seals);
         this.engineOpener = new Envelope.Opener(
                 setup.signing(),
                 node.verifier(),
                 new SnapshotCodec(new EpochCodec()),
                 setup.limits(),
                 Relevance.OF_EVERYTHING);
-        this.laneBytes =
-                Math.max(setup.limits().peerWindowBytes(), 2L * setup.limits().peerFrameBytes());
     }
 
     public void engineMessagesTo(EngineSink sink) {
@@ -112,7 +101,7 @@ public final class PeerTraffic implements PeerOutput {
     public void open(Gate next) {
         gate = next;
         for (EarlyFrames.Held held : early.open(next.context().epoch())) {
-            lane(held.node(), held.lane()).after(() -> open(held.node(), held.lane(), held.frame(), () -> {}));
+            held.from().retry(held.lane(), held.frame());
         }
     }
 
@@ -128,16 +117,17 @@ public final class PeerTraffic implements PeerOutput {
             setup.facts().refused(sender, "cut off or not enrolled");
             return;
         }
-        VerificationLane checks = lane(sender, lane);
-        int bytes = frame.length();
-        checks.submit(bytes, flow, () -> open(sender, lane, frame, () -> checks.settled(bytes)));
+        inbox(sender).received(lane, frame, flow);
     }
 
-    private VerificationLane lane(int sender, Lane lane) {
-        return lanes.computeIfAbsent(
-                key(sender, lane),
-                k -> new VerificationLane(
-                        pool, node.inlineTime(), new Budget(laneBytes), laneBytes, lane == Lane.CONTROL));
+    private PeerInbox inbox(int sender) {
+        PeerInbox present = inboxes.get(sender);
+        return present == null ? inboxes.computeIfAbsent(sender, this::newInbox) : present;
+    }
+
+    private PeerInbox newInbox(int sender) {
+        return new PeerInbox(
+                node.shared().peer(sender), setup.runtime(), (lane, frame, taken) -> open(sender, lane, frame, taken));
     }
 
     /** Returns whether a sink has taken the message. */
@@ -145,11 +135,11 @@ public final class PeerTraffic implements PeerOutput {
             throws MalformedException, BadSignatureException {
         Envelope envelope = Envelope.parse(frame);
         if (envelope.kind() >= (node.changes() ? EpochMessage.FIRST_KIND : SnapshotCodec.FIRST_KIND)) {
-            return deliverToEngine(sender, envelope, settled);
+            return deliverToEngine(sender, lane, envelope, settled);
         }
         Gate now = gate;
         if (now == null || now.context().epoch() != envelope.epoch()) {
-            if (early.hold(envelope.epoch(), new EarlyFrames.Held(sender, lane, frame))) {
+            if (early.hold(envelope.epoch(), new EarlyFrames.Held(sender, inbox(sender), lane, frame))) {
                 return false;
             }
             now = gate;
@@ -158,7 +148,8 @@ public final class PeerTraffic implements PeerOutput {
         Message message =
                 now == null || key == null ? null : now.opener().open(envelope, from(sender, now.context()), key);
         if (now != null && message != null) {
-            now.sink().take(sender, message, settled);
+            MessageSink sink = now.sink();
+            inbox(sender).verified(lane, () -> sink.take(sender, message, settled));
         }
         return message != null;
     }
@@ -167,7 +158,7 @@ public final class PeerTraffic implements PeerOutput {
      * Only the keys of the newest epoch are trusted, so a signed message counts only if it names that epoch. A node
      * that is unknown here may only exchange certificates: it may have joined in an epoch that this one has missed.
      */
-    private boolean deliverToEngine(int sender, Envelope envelope, Runnable settled)
+    private boolean deliverToEngine(int sender, Lane lane, Envelope envelope, Runnable settled)
             throws MalformedException, BadSignatureException {
         EpochHistory history = known;
         Bytes key = history.memberAround(history.epoch(), sender)
@@ -184,7 +175,7 @@ public final class PeerTraffic implements PeerOutput {
                 || (message.signed() && envelope.epoch() != history.epoch())) {
             return false;
         }
-        engine.take(sender, envelope.epoch(), message, settled);
+        inbox(sender).verified(lane, () -> engine.take(sender, envelope.epoch(), message, settled));
         return true;
     }
 
@@ -223,11 +214,7 @@ public final class PeerTraffic implements PeerOutput {
     }
 
     private SenderGuard guard(int node) {
-        return guards.computeIfAbsent(node, n -> new SenderGuard());
-    }
-
-    private static int key(int node, Lane lane) {
-        return node * LANES + lane.ordinal();
+        return inbox(node).guard;
     }
 
     /** Logs evidence against a member: the first time, the second, fourth, eighth and so on. On the loop. */
@@ -304,5 +291,6 @@ public final class PeerTraffic implements PeerOutput {
     @Override
     public void stop() {
         outbox.stop();
+        early.open(Long.MAX_VALUE).forEach(EarlyFrames.Held::drop);
     }
 }

@@ -5,12 +5,12 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.context.GroupParts;
-import io.concordat.engine.internal.context.KeptSnapshots;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.epoch.EntrySnapshot;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.snapshot.TransferQueue;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKey;
@@ -20,10 +20,9 @@ import io.concordat.protocol.SnapshotMark;
 import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,14 +39,13 @@ public final class CatchUpServer {
 
     private static final int ENTRIES = 512;
 
-    /** What a request counts as, however small its answer. Requests beyond the rate are dropped. */
+    /** The least average time between the requests of one node. More frequent ones are dropped. */
     private static final long LEAST_COST_NANOS = 1_000_000;
 
     private static final long BURST_NANOS = 250_000_000;
     private static final long CONTACT_NANOS = 30_000_000_000L;
 
     private final GroupParts parts;
-    private final Set<Integer> reading = new TreeSet<>();
     private final TreeMap<Integer, Long> busyUntil = new TreeMap<>();
     private final TreeMap<Integer, Need> needs = new TreeMap<>();
 
@@ -104,39 +102,34 @@ public final class CatchUpServer {
         if (after >= served.executed()) {
             parts.peers.send(
                     from, new EpochMessage.Entries(served.term(), served.executed(), served.leader(), List.of()));
-        } else if (reading.add(from)) {
+        } else {
             parts.node.writer().flush();
-            parts.node.readLoop().execute(() -> {
-                EpochMessage answer = entries(after, served);
-                parts.loop.execute(() -> {
-                    reading.remove(from);
-                    long bytes = answer instanceof EpochMessage.Entries some
-                            ? some.entries().stream()
-                                    .mapToLong(each -> each.entry().size())
-                                    .sum()
-                            : 0;
-                    busyUntil.merge(
-                            from,
-                            bytes
-                                    * 1_000_000_000L
-                                    / KeptSnapshots.rate(
-                                            served.context().setup().settings()),
-                            Long::sum);
-                    parts.peers.send(from, answer);
-                });
-            });
+            answerInTurn(from, EpochMessage.FetchEntries.class, () -> List.of(entries(after, served)));
         }
     }
 
     public void askOffers(int from, Served served) {
         if (admits(from)) {
-            parts.node.readLoop().execute(() -> {
-                List<EpochMessage> answers = Stream.concat(
-                                Stream.of(offers(served)), Stream.ofNullable(laterOffer(served)))
-                        .toList();
-                parts.loop.execute(() -> answers.forEach(answer -> parts.peers.send(from, answer)));
-            });
+            answerInTurn(from, EpochMessage.AskOffers.class, () -> Stream.concat(
+                            Stream.of(offers(served)), Stream.ofNullable(laterOffer(served)))
+                    .toList());
         }
+    }
+
+    /** Of each kind of {@code request}, one per node is read at a time. */
+    private void answerInTurn(int to, Class<? extends EpochMessage> request, Supplier<List<EpochMessage>> read) {
+        parts.node.shared().peer(to).transfers.add(List.of(this, request), parts.node.readLoop(), () -> {
+            List<EpochMessage> answers = read.get();
+            return new TransferQueue.Answer(
+                    answers.stream().mapToLong(CatchUpServer::bytesOfEntries).sum(),
+                    () -> parts.loop.execute(() -> answers.forEach(answer -> parts.peers.send(to, answer))));
+        });
+    }
+
+    private static long bytesOfEntries(EpochMessage answer) {
+        return answer instanceof EpochMessage.Entries some
+                ? some.entries().stream().mapToLong(each -> each.entry().size()).sum()
+                : 0;
     }
 
     private boolean admits(int from) {

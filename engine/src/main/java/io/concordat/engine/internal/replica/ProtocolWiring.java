@@ -6,6 +6,7 @@ import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.EnrolledKeys;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.context.SharedByGroups;
 import io.concordat.engine.internal.epoch.Learner;
 import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
@@ -15,6 +16,7 @@ import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.ConfigurationAt;
+import io.concordat.runtime.internal.ChargesPeers;
 import java.util.List;
 
 /** Tells the protocol of a replica where it starts, and with which keys its messages are checked. */
@@ -25,9 +27,14 @@ final class ProtocolWiring {
     static Protocol start(ReplicaContext context, ReplicaStart start) {
         ProtocolFactory factory = context.setup().protocol();
         ProtocolStart state = protocolStart(context, start);
-        return context.votes()
+        Protocol protocol = context.votes()
                 ? factory.start(state)
                 : new Learner(state, context.history(), factory.proofs(), context.verifier());
+        if (protocol instanceof ChargesPeers charging) {
+            SharedByGroups shared = context.parts().node.shared();
+            charging.chargeTo(peer -> shared.peer(peer).account);
+        }
+        return protocol;
     }
 
     private static ProtocolStart protocolStart(ReplicaContext context, ReplicaStart start) {

@@ -37,6 +37,7 @@ import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.internal.ChargesPeers;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.ResizableCache;
 import io.concordat.transport.Transport;
@@ -370,6 +371,9 @@ public final class Replica extends ReplicaLoop {
         ticker.stop();
         placement.cancelTimer();
         peers.close();
+        if (protocol instanceof ChargesPeers charging) {
+            charging.releaseCharges();
+        }
         snapshots.stop();
         repair.abandon();
         gate.release();

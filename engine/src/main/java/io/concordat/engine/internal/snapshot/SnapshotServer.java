@@ -11,10 +11,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -28,22 +26,15 @@ public final class SnapshotServer {
     /** A receiver asks again after a few seconds; after this time its transfer has ended. */
     static final long PINNED_NANOS = 30_000_000_000L;
 
-    /** Pieces that are read for one member at a time. A correct member asks for fewer; more requests are dropped. */
-    private static final int READS = 8;
-    /** How far a member may be ahead of the rate. A correct one keeps to it, but its requests may arrive together. */
-    private static final int BURST_BYTES = READS * Manifest.Chunk.MAX;
-
     private final SnapshotStore store;
     private final Executor pool;
     private final Clock clock;
     private final Sender sender;
     private final BackupReaders backups = new BackupReaders();
-    private volatile long bytesPerSecond;
+    private final IntFunction<TransferQueue> queues;
     private final TreeMap<Integer, Pin> pins = new TreeMap<>(); // under itself
-    private final ConcurrentMap<Integer, AtomicInteger> reading = new ConcurrentHashMap<>();
 
-    /** By member: when the bytes sent so far would have been sent at exactly the rate. */
-    private final ConcurrentMap<Integer, Long> sentUntil = new ConcurrentHashMap<>();
+    private record Subject(SnapshotServer group, SnapshotMessage.Ask ask) {}
 
     private record Pin(SnapshotId id, long at) {}
 
@@ -52,46 +43,24 @@ public final class SnapshotServer {
         void send(int to, SnapshotMessage message);
     }
 
-    /** {@code bytesPerSecond}: for each member; requests beyond it are dropped. */
-    public SnapshotServer(SnapshotStore store, Executor pool, Clock clock, Sender sender, long bytesPerSecond) {
+    /** {@code queues}: by member, shared with the other groups of the node. */
+    public SnapshotServer(
+            SnapshotStore store, Executor pool, Clock clock, Sender sender, IntFunction<TransferQueue> queues) {
         this.store = store;
         this.pool = pool;
         this.clock = clock;
         this.sender = sender;
-        this.bytesPerSecond = bytesPerSecond;
-    }
-
-    /** The rate of a new epoch. */
-    public void limit(long rate) {
-        bytesPerSecond = rate;
+        this.queues = queues;
     }
 
     public void asked(int by, SnapshotMessage.Ask ask) {
-        long now = clock.monotonicNanos();
-        if (sentUntil.getOrDefault(by, now) - now > nanosFor(BURST_BYTES)) {
-            return;
-        }
-        AtomicInteger busy = reading.computeIfAbsent(by, n -> new AtomicInteger());
-        if (busy.incrementAndGet() > READS) {
-            busy.decrementAndGet();
-            return;
-        }
-        pool.execute(() -> {
-            try {
-                SnapshotMessage answer = answer(by, ask);
-                if (answer instanceof SnapshotMessage.Piece piece) {
-                    long cost = nanosFor(piece.content().length());
-                    sentUntil.compute(by, (n, until) -> (until == null ? now : Math.max(until, now)) + cost);
-                }
-                sender.send(by, answer);
-            } finally {
-                busy.decrementAndGet();
-            }
+        queues.apply(by).add(new Subject(this, ask), pool, () -> {
+            SnapshotMessage answer = answer(by, ask);
+            int bytes = answer instanceof SnapshotMessage.Piece piece
+                    ? piece.content().length()
+                    : 0;
+            return new TransferQueue.Answer(bytes, () -> sender.send(by, answer));
         });
-    }
-
-    private long nanosFor(int bytes) {
-        return bytes * 1_000_000_000L / bytesPerSecond;
     }
 
     private SnapshotMessage answer(int by, SnapshotMessage.Ask ask) {

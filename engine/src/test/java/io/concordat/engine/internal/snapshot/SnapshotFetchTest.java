@@ -2,6 +2,7 @@ package io.concordat.engine.internal.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.concordat.api.DurableStore.Summary;
@@ -29,6 +30,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -160,8 +162,13 @@ class SnapshotFetchTest {
                                     Runnable::run,
                                     this,
                                     (to, answer) -> carry(node, source, answer),
-                                    rate))
+                                    queues(rate)))
                     .asked(1, (SnapshotMessage.Ask) message);
+        }
+
+        private IntFunction<TransferQueue> queues(long bytesPerSecond) {
+            Map<Integer, TransferQueue> byMember = new TreeMap<>();
+            return member -> byMember.computeIfAbsent(member, same -> new TransferQueue(this, this, bytesPerSecond));
         }
 
         private boolean inTransit(int node) {
@@ -331,7 +338,11 @@ class SnapshotFetchTest {
     void aRestoreLeavesTheStoreForTheFirstStart() throws IOException {
         Bytes content = durableSources((2 << 20) + 1, 2);
         SnapshotServer server = new SnapshotServer(
-                sources.get(2).store, Runnable::run, new Attempt(wanted.id()), (to, message) -> {}, 1);
+                sources.get(2).store,
+                Runnable::run,
+                new Attempt(wanted.id()),
+                (to, message) -> {},
+                member -> fail("a backup does not wait"));
         ForeignSnapshot.Chunks backup =
                 number -> server.piece(-1, 50, wanted.id().manifest(), number);
         FrozenGroup saved = assertDoesNotThrow(() -> new ForeignSnapshot(wanted.id(), wanted.encode(), backup).load());
@@ -351,8 +362,12 @@ class SnapshotFetchTest {
         int pieces = 8;
         Bytes content = durableSources(pieces << 20, 2);
         SnapshotId id = wanted.id();
-        SnapshotServer server =
-                new SnapshotServer(sources.get(2).store, Runnable::run, new Attempt(id), (to, message) -> {}, 1);
+        SnapshotServer server = new SnapshotServer(
+                sources.get(2).store,
+                Runnable::run,
+                new Attempt(id),
+                (to, message) -> {},
+                member -> fail("a backup does not wait"));
 
         for (int step = 0; step < pieces + 6; step++) {
             for (int began : new int[] {0, 6, 6}) {
@@ -537,7 +552,7 @@ class SnapshotFetchTest {
                 clock,
                 (to, answer) ->
                         sent[to] += ((SnapshotMessage.Piece) answer).content().length(),
-                1 << 20);
+                clock.queues(1 << 20));
         SnapshotMessage.Ask ask = new SnapshotMessage.Ask(50, wanted.id().manifest(), 0);
         for (; clock.now < 4 * SECOND; clock.now += SECOND / 100) {
             server.asked(1, ask);

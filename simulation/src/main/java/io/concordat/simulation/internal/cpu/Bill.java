@@ -1,13 +1,15 @@
 package io.concordat.simulation.internal.cpu;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Queue;
 
-/** What one task has cost, and what waits until that is paid. */
+/** What one task has cost, and its effects. Each effect waits until the work before it is paid for. */
 final class Bill {
-    private final List<Runnable> waiting = new ArrayList<>(2);
+    private final Queue<Effect> waiting = new ArrayDeque<>(2);
     private long nanos;
-    private boolean paid;
+    private long paid;
+
+    private record Effect(long afterNanos, Runnable action) {}
 
     void add(long more) {
         nanos += more;
@@ -18,15 +20,24 @@ final class Bill {
     }
 
     boolean isPaid() {
-        return paid;
+        return paid == nanos && waiting.isEmpty();
     }
 
     void whenPaid(Runnable effect) {
-        waiting.add(effect);
+        waiting.add(new Effect(nanos, effect));
     }
 
-    void pay() {
-        paid = true;
-        waiting.forEach(Runnable::run);
+    /** The work up to the next effect, or to the end. To save events, no part below {@code least} is split off. */
+    long nextInstalment(long least) {
+        Effect next = waiting.peek();
+        long until = next == null ? nanos : Math.max(next.afterNanos(), paid + least);
+        return (nanos - until < least ? nanos : until) - paid;
+    }
+
+    void pay(long instalment) {
+        paid += instalment;
+        while (!waiting.isEmpty() && waiting.element().afterNanos() <= paid) {
+            waiting.remove().action().run();
+        }
     }
 }

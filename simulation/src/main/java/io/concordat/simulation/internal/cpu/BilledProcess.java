@@ -31,7 +31,7 @@ public final class BilledProcess implements ProcessCpu {
         this.time = time;
         this.incarnation = incarnation;
         this.machine = machine;
-        this.pool = new Threads(Math.max(LEAST_POOL_THREADS, machine.cores())).newQueue();
+        this.pool = new Threads(poolThreads()).newQueue();
     }
 
     @Override
@@ -42,6 +42,11 @@ public final class BilledProcess implements ProcessCpu {
     @Override
     public Executor pool() {
         return pool;
+    }
+
+    @Override
+    public int poolThreads() {
+        return Math.max(LEAST_POOL_THREADS, machine.cores());
     }
 
     @Override
@@ -133,16 +138,23 @@ public final class BilledProcess implements ProcessCpu {
                 task.run();
             } finally {
                 running = null;
-                machine.spend(bill.nanos(), () -> paid(bill));
+                spend(bill);
             }
         }
 
-        private void paid(Bill bill) {
+        private void spend(Bill bill) {
+            long instalment = bill.nextInstalment(machine.costs().of(Work.CHECK));
+            machine.spend(instalment, () -> paid(bill, instalment));
+        }
+
+        private void paid(Bill bill, long instalment) {
             if (!incarnation.alive()) {
                 return;
             }
-            bill.pay();
-            if (turns.isEmpty()) {
+            bill.pay(instalment);
+            if (!bill.isPaid()) {
+                spend(bill);
+            } else if (turns.isEmpty()) {
                 idle++;
             } else {
                 // An event of the process itself, so that a pause delays it.

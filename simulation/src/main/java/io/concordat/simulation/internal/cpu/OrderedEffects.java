@@ -10,21 +10,30 @@ import org.jspecify.annotations.Nullable;
 final class OrderedEffects {
     private final ArrayDeque<Held> held = new ArrayDeque<>();
 
-    private record Held(@Nullable Bill bill, Runnable effect) {}
+    private static final class Held {
+        private final Runnable effect;
+        private boolean paid;
 
-    /** {@code bill} is null for an effect that no task has caused. */
-    void add(@Nullable Bill bill, Runnable effect) {
-        held.add(new Held(bill, effect));
-        if (bill == null) {
-            release();
-        } else {
-            bill.whenPaid(this::release);
+        Held(Runnable effect) {
+            this.effect = effect;
         }
     }
 
-    private void release() {
+    /** {@code bill} is null for an effect that no task has caused. */
+    void add(@Nullable Bill bill, Runnable effect) {
+        Held last = new Held(effect);
+        held.add(last);
+        if (bill == null) {
+            release(last);
+        } else {
+            bill.whenPaid(() -> release(last));
+        }
+    }
+
+    private void release(Held due) {
+        due.paid = true;
         Held first = held.peek();
-        while (first != null && (first.bill == null || first.bill.isPaid())) {
+        while (first != null && first.paid) {
             held.remove().effect.run();
             first = held.peek();
         }

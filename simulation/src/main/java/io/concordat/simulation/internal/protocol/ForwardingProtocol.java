@@ -6,15 +6,18 @@ import io.concordat.batch.internal.Work;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
+import io.concordat.runtime.internal.ChargesPeers;
+import io.concordat.runtime.internal.PeerAccount;
 import io.concordat.runtime.internal.ResizableCache;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntFunction;
 
 /**
  * Forwards every method that the engine calls. A decorator that implemented {@link Protocol} directly would silently
  * replace the decorated protocol's behaviour with the interface's defaults.
  */
-public abstract class ForwardingProtocol implements Protocol, RequestWatcher, ResizableCache {
+public abstract class ForwardingProtocol implements Protocol, ChargesPeers, RequestWatcher, ResizableCache {
     protected abstract Protocol delegate();
 
     @Override
@@ -137,6 +140,20 @@ public abstract class ForwardingProtocol implements Protocol, RequestWatcher, Re
     @Override
     public long proposableTime(long now) {
         return delegate().proposableTime(now);
+    }
+
+    @Override
+    public void chargeTo(IntFunction<PeerAccount> accounts) {
+        if (delegate() instanceof ChargesPeers charging) {
+            charging.chargeTo(accounts);
+        }
+    }
+
+    @Override
+    public void releaseCharges() {
+        if (delegate() instanceof ChargesPeers charging) {
+            charging.releaseCharges();
+        }
     }
 
     @Override

@@ -31,6 +31,11 @@ public interface ProcessCpu {
         return Runnable::run;
     }
 
+    /** Where work is free, enough for the engine to verify the frames of one peer in parallel. */
+    default int poolThreads() {
+        return 4;
+    }
+
     /** One more queue of the I/O thread, which serves its queues in turn. */
     default Executor newSocket() {
         return Runnable::run;
@@ -46,7 +51,7 @@ public interface ProcessCpu {
         return false;
     }
 
-    /** Takes effects of tasks. They leave in order, each when its task is paid for. */
+    /** Takes effects of tasks. They leave in order, each when its task has paid for the work before it. */
     default Executor newOutbox() {
         return Runnable::run;
     }

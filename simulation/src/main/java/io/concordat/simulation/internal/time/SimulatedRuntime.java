@@ -80,6 +80,21 @@ public final class SimulatedRuntime implements HostRuntime {
         };
     }
 
+    @Override
+    public int poolThreads() {
+        return incarnation.cpu().poolThreads();
+    }
+
+    /** A message that reached a replica before it was paid for would hold back the wake-up for all later inputs. */
+    @Override
+    public Executor newResultQueue() {
+        if (incarnation.cpu().equals(ProcessCpu.FREE)) {
+            return Runnable::run;
+        }
+        Executor outbox = incarnation.cpu().newOutbox();
+        return result -> outbox.execute(() -> time.after(0, incarnation, Activity.CPU, result));
+    }
+
     private long handOff() {
         long draw = jitter.nextLong();
         return (draw & 0xff) == 0 ? (draw >>> 8) % HICCUP_NANOS : 1_000 + (draw >>> 8) % HAND_OFF_NANOS;
