@@ -93,7 +93,8 @@ public enum ByzantineKind {
     UNWANTED_BATCHES("B41", Reaction.OVERCOME, UnwantedBatches::new),
     LOG_REQUESTS("B42", Reaction.OVERCOME, LogRequests::new),
     FORWARD_FLOOD("B43", Reaction.OVERCOME, ForwardFlood::new),
-    HOARDING("B44", Reaction.OVERCOME, Hoarding::new);
+    HOARDING("B44", Reaction.OVERCOME, Hoarding::new),
+    STARVED_SUCCESSOR("B45", Reaction.OVERCOME, StarvedSuccessor::new);
 
     /** How correct members react to a behaviour. */
     public enum Reaction {

@@ -20,7 +20,7 @@ public final class FaultTable {
     private static final List<ByzantineKind> COMBINABLE = ByzantineKind.parse(
             "selectively-silent,slow-primary,censor,false-clock,hidden-certificate,old-bundles,false-complaints,"
                     + "replayed-complaints,late-proposals,stalled-proposals,late-quorums,late-views,padded-batches,"
-                    + "only-forwards,pretended-loss,hoarding");
+                    + "only-forwards,pretended-loss,hoarding,starved-successor");
 
     public static final List<LastingFault> ROWS = List.of(
             broken("none", List.of(), cluster -> {}),
@@ -38,6 +38,7 @@ public final class FaultTable {
             byzantine("late-quorums"),
             byzantine("only-forwards"),
             byzantine("censor"),
+            byzantine("starved-successor+transit"),
             byzantine("3:pretended-loss+late-views+padded-batches"),
             byzantine("4:unwanted-batches").under(Traffic.LARGE),
             byzantine("4:log-requests").under(Traffic.MEDIUM),
