@@ -19,6 +19,12 @@ module io.concordat.core {
     exports io.concordat.replica;
     exports io.concordat.runtime;
     exports io.concordat.transport;
+    exports io.concordat.approval.internal to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.node,
+            io.concordat.remote,
+            io.concordat.simulation;
     exports io.concordat.batch.internal to
             io.concordat.engine,
             io.concordat.pbft,

@@ -2,7 +2,10 @@ package io.concordat.cli;
 
 import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
+import io.concordat.cli.internal.ExplainedError;
+import io.concordat.cli.internal.PendingOutput;
 import io.concordat.cli.internal.PlainText;
+import io.concordat.client.ApprovalsNeeded;
 import io.concordat.client.ClientException;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
@@ -84,6 +87,15 @@ public final class CommandFailed extends RuntimeException {
         } else if (e instanceof StorageException storage) {
             boolean runs = storage.code() == ErrorCode.DIRECTORY_IN_USE;
             return new CommandFailed(storage.code(), message, runs ? "the directory of a stopped node" : "");
+        } else if (e instanceof ApprovalsNeeded needed) {
+            ExplainedError code = ExplainedError.APPROVALS_NEEDED;
+            return new CommandFailed(
+                            code.name(),
+                            message + PendingOutput.difference(needed.change()),
+                            "",
+                            code.next(),
+                            code.exit())
+                    .with(PendingOutput.facts(needed.change()));
         } else if (e instanceof ClientException client) {
             return new CommandFailed(client.code(), message, "");
         } else if (e instanceof LockFailedException lock) {

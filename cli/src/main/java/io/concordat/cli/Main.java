@@ -7,6 +7,7 @@ import io.concordat.cli.backup.RecoverCommand;
 import io.concordat.cli.backup.RestoreCommand;
 import io.concordat.cli.bench.BenchCommand;
 import io.concordat.cli.bench.YardstickCommand;
+import io.concordat.cli.change.ApprovalCommands;
 import io.concordat.cli.change.ClientCommands;
 import io.concordat.cli.change.ConfigCommand;
 import io.concordat.cli.change.GroupCommands;
@@ -249,6 +250,7 @@ public final class Main implements Runnable {
         all.put("join", JoinCommand.class);
         all.put("group", GroupCommands.class);
         all.put("client", ClientCommands.class);
+        all.put("change", ApprovalCommands.class);
         all.put("upgrade", UpgradeCommand.class);
         all.put("leader", LeaderCommand.class);
         all.put("snapshot", SnapshotCommand.class);

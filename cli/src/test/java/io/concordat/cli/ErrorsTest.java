@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
+import io.concordat.cli.internal.ExplainedError;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -67,8 +68,10 @@ class ErrorsTest {
 
     @Test
     void withoutACodeAllAreListed() {
-        assertThat(Ran.json("errors").exits(0).objects()).hasSize(ErrorCode.values().length);
-        assertThat(Ran.concordat("errors").exits(0).out().lines()).hasSize(ErrorCode.values().length);
+        assertThat(Ran.json("errors").exits(0).objects())
+                .hasSize(ExplainedError.all().size());
+        assertThat(Ran.concordat("errors").exits(0).out().lines())
+                .hasSize(ExplainedError.all().size());
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.concordat.client;
 import io.concordat.error.ErrorCode;
 
 /** The failure of a request that is not a command, such as opening a session or reading a node's status. */
-public final class ClientException extends RuntimeException {
+public class ClientException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
@@ -13,7 +13,7 @@ public final class ClientException extends RuntimeException {
         this.code = code;
     }
 
-    public ErrorCode code() {
+    public final ErrorCode code() {
         return code;
     }
 }

@@ -1,6 +1,8 @@
 package io.concordat.client;
 
+import io.concordat.approval.internal.ApprovalRules;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
@@ -17,6 +19,8 @@ import io.concordat.change.internal.Succession;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.UserCode;
+import io.concordat.client.internal.change.ApprovalRequests;
+import io.concordat.client.internal.change.ApprovedEdit;
 import io.concordat.client.internal.change.ChangeDeadline;
 import io.concordat.client.internal.change.CommonVersions;
 import io.concordat.client.internal.change.FirstMove;
@@ -41,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -53,6 +58,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Futures fail with {@link ClientException}. After TIMEOUT the change may take effect; after any other code it does
  * not. Thread-safe; nothing here blocks.
+ *
+ * <p>While {@code admin.approvals} is above 1, each change is one approval, which replaces this key's earlier one. It
+ * fails with {@link ApprovalsNeeded} until enough administrators have asked for the same configuration.
  */
 public final class ClusterChanges {
     private static final long GRACE_NANOS = 250_000_000;
@@ -228,12 +236,43 @@ public final class ClusterChanges {
         return result;
     }
 
-    /** Adds what follows from a removed member or a new group, whichever call has made the edit. */
+    /** Adds what follows from a removed member, a new group or a higher threshold, whichever call has made the edit. */
     private Configuration completed(Configuration before, Configuration edited, EpochHistory history) {
+        Configuration floored = GroupEdits.withFloors(edited, context.clock.wallMillis());
         Configuration ended =
-                Succession.ended(before.roster(), GroupEdits.withFloors(edited, context.clock.wallMillis()), history);
+                Succession.ended(before.roster(), ApprovalRules.withoutBearerKeys(before, floored), history);
         return Invitation.tidied(
                 MemberKeys.withoutThoseOfRemoved(before, MemberKeys.attributed(before, ended, clientKeys)));
+    }
+
+    /** The changes that wait for further administrators. Empty unless {@code admin.approvals} is above 1. */
+    public CompletableFuture<List<PendingChange>> pendingChanges(Duration timeout) {
+        return aboutApprovals(ApprovalRequests::pending, timeout);
+    }
+
+    /**
+     * Approves exactly the pending change with this digest, and completes it if the approvals suffice. Otherwise it
+     * fails with {@link ApprovalsNeeded}, or with WRONG_CONFIGURATION if the change is neither pending nor made.
+     */
+    public CompletableFuture<Configuration> approve(Hash digest, Duration timeout) {
+        long deadline = context.deadline(timeout);
+        CompletableFuture<Optional<Configuration>> fetched = aboutApprovals(members -> members.fetch(digest), timeout);
+        return Futures.cancelling(
+                fetched,
+                fetched.thenCompose(next -> run(
+                        Duration.ofNanos(Math.max(1, deadline - context.now())),
+                        new ApprovedEdit(digest, next.orElse(null)))));
+    }
+
+    /** Withdraws this key's approval, if any. A change that has had enough approvals may still take effect. */
+    public CompletableFuture<Void> withdrawApproval(Duration timeout) {
+        return aboutApprovals(members -> members.withdraw(Bytes.EMPTY), timeout);
+    }
+
+    private <T> CompletableFuture<T> aboutApprovals(
+            Function<ApprovalRequests, CompletableFuture<T>> question, Duration timeout) {
+        return within(timeout, () -> answered(GRACE_NANOS, context.deadline(timeout))
+                .thenCompose(survey -> question.apply(new ApprovalRequests(client, survey.configuration()))));
     }
 
     /** Begins a new epoch with the same configuration. A member that has lost its disk may vote again in it. */

@@ -1,5 +1,6 @@
 package io.concordat.change;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
@@ -98,8 +99,7 @@ public final class Configuration {
         this.epochs = epochs;
         this.content = content;
         this.numbers = content.groups.stream().mapToInt(GroupDefinition::id).toArray();
-        SortedMap<String, String> entries =
-                new ConfigurationEntries(content.settings, content.rights, content.registry, epochs).encode();
+        SortedMap<String, String> entries = entries().encode();
         ByteWriter out = new ByteWriter(2_048)
                 .u8(FORMAT)
                 .u64(content.epoch)
@@ -113,6 +113,10 @@ public final class Configuration {
                         .sized(Bytes.utf8(each.getValue())))
                 .toBytes();
         this.digest = Hash.of(DOMAIN, encoded);
+    }
+
+    ConfigurationEntries entries() {
+        return new ConfigurationEntries(content.settings, content.rights, content.registry, epochs);
     }
 
     /** The configuration of epoch 0. */
@@ -337,16 +341,16 @@ public final class Configuration {
         return roster().members().stream().filter(member -> member.node() != node);
     }
 
-    /** A key keeps its rights, unless it is left out or becomes an administrator's. */
+    /** A key keeps its rights, unless it is left out or is that of an administrator who decides alone. */
     public Configuration withClients(List<EnrolledClient> clients) {
         RightsTable kept = content.rights.retaining(restrictable(clients));
         return new Configuration(new Content(
                 epoch(), revision(), lastNode(), roster(), clients, groups(), settings(), kept, content.registry));
     }
 
-    private static Set<Bytes> restrictable(List<EnrolledClient> clients) {
+    private Set<Bytes> restrictable(List<EnrolledClient> clients) {
         return clients.stream()
-                .filter(client -> !client.admin())
+                .filter(client -> !client.admin() || Threshold.isJoint(settings()))
                 .map(EnrolledClient::key)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
@@ -366,13 +370,13 @@ public final class Configuration {
     }
 
     /**
-     * Restricts an enrolled key that is no administrator's to {@code rights}, in place of those that it has. Of several
-     * rights for one group and prefix, the last one counts.
+     * Restricts an enrolled key to {@code rights}, in place of those that it has. Of several rights for one group and
+     * prefix, the last one counts. An administrator can be restricted only while {@code admin.approvals} is above 1.
      */
     public Configuration withRights(Bytes key, List<Right> rights) {
         if (!restrictable(clients()).contains(key)) {
             throw new IllegalArgumentException(
-                    "only a client that is enrolled can be restricted, and no administrator");
+                    "only a client that is enrolled can be restricted, and no administrator who decides alone");
         }
         return with(content.rights.with(key, rights.stream().map(this::grant).toList()));
     }
@@ -544,7 +548,7 @@ public final class Configuration {
             Roster roster = Roster.decode(in);
             List<EnrolledClient> clients = in.list(36, EnrolledClient::decode);
             List<GroupDefinition> groups = in.list(24, GroupDefinition::decode);
-            ConfigurationEntries entries = ConfigurationEntries.decode(entries(in));
+            ConfigurationEntries entries = ConfigurationEntries.decode(texts(in));
             Configuration decoded = new Configuration(
                     new Content(
                             epoch,
@@ -566,7 +570,7 @@ public final class Configuration {
         }
     }
 
-    private static SortedMap<String, String> entries(ByteReader in) throws MalformedException {
+    private static SortedMap<String, String> texts(ByteReader in) throws MalformedException {
         TreeMap<String, String> values = new TreeMap<>();
         for (int left = in.count(8); left > 0; left--) {
             values.put(Fields.text(in), Fields.text(in));

@@ -132,6 +132,25 @@ class ChangingClientsTest {
     }
 
     @Test
+    void oneAdministratorCannotKeepOutAnother() throws Exception {
+        try (ChangingCluster cluster = new ChangingCluster(true, "raft", 1)) {
+            Member node = cluster.node(1).start(cluster.at(0));
+            Ed25519Key other = TestCluster.unknownKey();
+            List<EnrolledClient> both = List.of(
+                    new EnrolledClient("", other.publicKey(), true),
+                    new EnrolledClient("", cluster.first.admin.publicKey(), true));
+            node.transport.follow(
+                    cluster.change(c -> c.withClients(both)), Limits.DEFAULTS.with(Map.of("connections", 1)));
+            NettyDialer hostile = cluster.client(cluster.first.admin, true);
+            for (int i = 0; i < 9; i++) {
+                opened(hostile);
+            }
+            assertThat(dial(hostile, 1).next()).isEqualTo(new Report("closed", "BUSY"));
+            assertThat(dial(cluster.client(other, true), 1).next().what()).isEqualTo("opened");
+        }
+    }
+
+    @Test
     void newLimitsApplyToOpenConnectionsAndToTheNextOnes() throws Exception {
         try (ChangingCluster cluster = new ChangingCluster(false, "raft", 1)) {
             Member node = cluster.node(1).start(cluster.at(0));

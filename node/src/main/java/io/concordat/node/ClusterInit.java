@@ -86,6 +86,7 @@ public record ClusterInit(
                         initial.groups(),
                         initial.agreed())
                 .withRevision(Revisions.NEWEST);
+        ConfigurationChecks.ofApprovals(cluster.settings(), 1);
         ConfigurationChecks.ofPriorities(cluster.settings(), cluster.roster());
         return OutputDirectory.fill(directory, () -> {
             writeAll(cluster, keys, programs, client, admin);

@@ -1,6 +1,7 @@
 package io.concordat.node;
 
 import io.concordat.api.StateMachine;
+import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
@@ -27,6 +28,7 @@ import io.concordat.node.internal.directory.HomeSwap;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.restore.FloorChoice;
+import io.concordat.node.internal.restore.LostKeys;
 import io.concordat.node.internal.restore.OtherMembers;
 import io.concordat.node.internal.restore.SuccessorCluster;
 import io.concordat.node.internal.restore.Survivor;
@@ -59,6 +61,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterRecovery {
     private final Path home;
     private final SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
+    private final List<String> lostKeys = new ArrayList<>();
     private @Nullable Path secret;
     private long leastFloor;
     private Consumer<String> warnings = LoggerFactory.getLogger(ClusterRecovery.class)::warn;
@@ -102,6 +105,15 @@ public final class ClusterRecovery {
         return this;
     }
 
+    /**
+     * Leaves out a lost key, by its name or in hex. If fewer administrators remain than {@code admin.approvals}
+     * requires, that setting falls to their number.
+     */
+    public ClusterRecovery dropKey(String nameOrKey) {
+        lostKeys.add(nameOrKey);
+        return this;
+    }
+
     /** Gets what an operator must know, such as clocks that contradict each other. By default it is logged. */
     public ClusterRecovery onWarning(Consumer<String> listener) {
         warnings = listener;
@@ -116,7 +128,8 @@ public final class ClusterRecovery {
 
     /**
      * If the directory above is that of the whole cluster, its {@code cluster.toml} is replaced too. Without a valid
-     * {@code admin.toml} there or in the member's directory, a new one is written to the latter.
+     * {@code admin.toml} there or in the member's directory, a new one is written to the latter, unless changes
+     * need several administrators.
      *
      * @throws ConfigRefused if a file or a machine is missing or wrong, or the other members have a quorum; then
      *     nothing was changed
@@ -151,13 +164,15 @@ public final class ClusterRecovery {
                     + " the new cluster may continue with it. If you can, recover another member or restore a backup.");
         }
         ClusterMember self = directory.self(directory.epochs().known()).asVoter(true);
-        Configuration newest = survivor.configuration();
+        Configuration newest = new LostKeys(lostKeys).droppedFrom(survivor.configuration(), warnings);
         // PBFT needs four members, and only a running cluster can add them.
         Configuration alone = Invitation.tidied(
                 MemberKeys.withoutThoseOfRemoved(newest, newest.withRoster(new Roster("raft", List.of(self)))));
         List<EnrolledClient> clients = new ArrayList<>(alone.clients());
-        ClientFile admin =
-                hasAdministrator(first, newest) ? null : new ClientFile(Ed25519Key.generate(new SecureRandom()), true);
+        // A further key would give one party a second approval.
+        ClientFile admin = Threshold.isJoint(newest.settings()) || hasAdministrator(first, newest)
+                ? null
+                : new ClientFile(Ed25519Key.generate(new SecureRandom()), true);
         if (admin != null) {
             clients.add(new EnrolledClient("", admin.key().publicKey(), true));
         }

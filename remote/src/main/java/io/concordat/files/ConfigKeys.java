@@ -8,6 +8,7 @@ import static io.concordat.files.ConfigKey.Kind.TEXT;
 import static io.concordat.files.ConfigKey.Scope.CLUSTER;
 import static io.concordat.files.ConfigKey.Scope.NODE;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.LeaderPriorities;
@@ -83,6 +84,8 @@ public final class ConfigKeys {
                     .means("The number above which fences and revisions continue after a restore, even in groups"
                             + " and services that are added later. Only restore and recover set it, and it is not"
                             + " written to cluster.toml."),
+            ConfigKey.of(CLUSTER, NUMBER, Threshold.KEY, "", "1 to " + Threshold.MOST)
+                    .means("How many administrators must approve a change of the cluster. By default, one is enough."),
             ConfigKey.of(CLUSTER, FLAG, "tls", "true").means("Whether every connection uses TLS 1.3 with pinned keys."),
             ConfigKey.of(CLUSTER, FLAG, "signatures", "true")
                     .means("Whether votes, acknowledgements and the commands of clients are signed."),

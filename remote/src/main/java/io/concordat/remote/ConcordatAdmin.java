@@ -3,6 +3,7 @@ package io.concordat.remote;
 import static io.concordat.remote.Blocking.await;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
@@ -21,6 +22,7 @@ import io.concordat.client.ClusterClient;
 import io.concordat.client.MemberAddress;
 import io.concordat.client.MemberProgress;
 import io.concordat.client.NodeVersions;
+import io.concordat.client.PendingChange;
 import io.concordat.client.UpgradePlan;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
@@ -274,7 +276,7 @@ public final class ConcordatAdmin implements AutoCloseable {
         return now.rights(keyOf(nameOrKey, now));
     }
 
-    /** Restricts a client to {@code rights}, in place of those that it has. An administrator cannot be restricted. */
+    /** Restricts a client to {@code rights}, in place of those that it has. See {@link Configuration#withRights}. */
     public Configuration setRights(String nameOrKey, List<Right> rights) {
         return change(next -> checked(() -> next.withRights(keyOf(nameOrKey, next), rights)));
     }
@@ -497,6 +499,21 @@ public final class ConcordatAdmin implements AutoCloseable {
     /** As {@link ClusterChanges#heldBack}. */
     public List<String> heldBack() {
         return await(changes.heldBack(timeout));
+    }
+
+    /** As {@link ClusterChanges#pendingChanges}. */
+    public List<PendingChange> pendingChanges() {
+        return await(changes.pendingChanges(timeout));
+    }
+
+    /** As {@link ClusterChanges#approve}. */
+    public Configuration approve(Hash digest) {
+        return await(changes.approve(digest, timeout));
+    }
+
+    /** As {@link ClusterChanges#withdrawApproval}. */
+    public void withdrawApproval() {
+        await(changes.withdrawApproval(timeout));
     }
 
     /** As {@link ClusterChanges#renew}. */

@@ -74,6 +74,13 @@ public final class RecoverCommand extends ResultCommand {
             description = "As --machine, for all groups of a type. Repeatable.")
     private List<String> types = new ArrayList<>();
 
+    @Option(
+            names = "--drop-key",
+            paramLabel = "NAME|KEY",
+            description = "Leave out this lost key. If too few administrators remain for admin.approvals, it falls"
+                    + " to their number. Repeatable.")
+    private List<String> lostKeys = new ArrayList<>();
+
     @Mixin
     private SecretOption secret = new SecretOption();
 
@@ -100,6 +107,7 @@ public final class RecoverCommand extends ResultCommand {
             recovery.hostType(type.substring(0, at), group -> ofType.get());
         }
         secret.file().ifPresent(recovery::secret);
+        lostKeys.forEach(recovery::dropKey);
         Warnings warnings = new Warnings();
         recovery.floor(floor.least).onWarning(warnings);
         if (!yes) {

@@ -1,5 +1,6 @@
 package io.concordat.cli.change;
 
+import io.concordat.approval.internal.ApprovalRules;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.internal.SlowOpening;
@@ -59,6 +60,10 @@ public final class ChangeOptions {
             Configuration now = admin.history().configuration();
             if (now != null) {
                 key().warnIfLeftAlone(before, now);
+                List<String> accepted = known == null ? List.of() : ApprovalRules.weaknesses(known);
+                ApprovalRules.weaknesses(now).stream()
+                        .filter(weakness -> !accepted.contains(weakness))
+                        .forEach(weakness -> Output.say("WARNING: " + weakness + "."));
             }
             return result;
         } catch (ClientException e) {

@@ -1,6 +1,7 @@
 package io.concordat.cli.reference;
 
 import io.concordat.cli.Output;
+import io.concordat.cli.internal.ExplainedError;
 import io.concordat.error.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,8 +30,8 @@ final class CommandsPage {
                     .replace("{{commands}}", lines(commands(program).map(CommandsPage::row)))
                     .replace(
                             "{{errors}}",
-                            lines(Stream.of(ErrorCode.values())
-                                    .sorted(Comparator.comparing(ErrorCode::exit))
+                            lines(ExplainedError.all().stream()
+                                    .sorted(Comparator.comparing(ExplainedError::exit))
                                     .map(CommandsPage::row)));
         }
     }
@@ -79,10 +80,10 @@ final class CommandsPage {
         return argument.arity().min() == 0 && !label.contains(" -- ") ? "[" + label + "]" : label;
     }
 
-    private static String row(ErrorCode code) {
+    private static String row(ExplainedError code) {
         return row(List.of(
                 Integer.toString(code.exit()),
-                "`" + code + "`",
+                "`" + code.name() + "`",
                 code.outcome() == ErrorCode.Outcome.REFUSED ? "no" : "perhaps",
                 code.meaning()));
     }

@@ -2,10 +2,10 @@ package io.concordat.cli.reference;
 
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.ExplainedError;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -59,26 +59,29 @@ public final class ReferenceCommands {
         @Override
         public Integer call() {
             if (code == null) {
-                output.list(Arrays.stream(ErrorCode.values())
-                        .map(ErrorsCommand::row)
-                        .toList());
+                output.list(
+                        ExplainedError.all().stream().map(ErrorsCommand::row).toList());
                 return 0;
             }
-            ErrorCode found = ErrorCode.of(code)
+            ExplainedError found = ExplainedError.all().stream()
+                    .filter(each -> each.name().equalsIgnoreCase(code))
+                    .findFirst()
                     .orElseThrow(() -> CommandFailed.usage(
                             "there is no error code '" + code + "'",
-                            Arrays.stream(ErrorCode.values()).map(Enum::name).collect(Collectors.joining(", "))));
+                            ExplainedError.all().stream()
+                                    .map(ExplainedError::name)
+                                    .collect(Collectors.joining(", "))));
             boolean refused = found.outcome() == ErrorCode.Outcome.REFUSED;
             output.result(
                     row(found),
-                    found + "\n  meaning: " + found.meaning()
+                    found.name() + "\n  meaning: " + found.meaning()
                             + "\n  the command: " + (refused ? "was not executed" : "may have been executed")
                             + "\n  retried by the client: " + (found.retryable() ? "yes" : "no")
                             + "\n  exit status: " + found.exit() + "\n  next: " + found.next());
             return 0;
         }
 
-        private static Map<String, Object> row(ErrorCode code) {
+        private static Map<String, Object> row(ExplainedError code) {
             Map<String, Object> row = Json.object("code", code.name(), "exit", code.exit());
             row.put("outcome", code.outcome().name().toLowerCase(Locale.ROOT));
             row.put("retryable", code.retryable());

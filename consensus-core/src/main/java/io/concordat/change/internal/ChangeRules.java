@@ -1,5 +1,6 @@
 package io.concordat.change.internal;
 
+import io.concordat.approval.internal.ApprovalRules;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
@@ -53,6 +54,7 @@ public final class ChangeRules {
         }
         String reason = ofProtocol(present.roster(), next);
         reason = reason == null ? Rotation.violation(next) : reason;
+        reason = reason == null ? ApprovalRules.violation(next) : reason;
         reason = reason == null ? ofMembers(present, next) : reason;
         reason = reason == null ? ClientRights.violation(present, next) : reason;
         reason = reason == null ? LeaderPriorities.violation(present, next) : reason;
@@ -141,7 +143,7 @@ public final class ChangeRules {
 
     /**
      * Why the members in {@code ready} are too few. A quorum of the present voters authorizes the change: each has
-     * seen the administrator's key. A quorum of the new voters must be able to continue, because there is no way back.
+     * seen enough administrators. A quorum of the new voters must be able to continue, because there is no way back.
      */
     public static @Nullable String lacking(Roster present, Proposal proposal, Set<Integer> ready) {
         Roster next = proposal.next().roster();

@@ -27,10 +27,13 @@ public final class CharterIndex {
         boolean keepsAll = !provesKeys(settings);
         for (EnrolledClient client : clients) {
             List<Grant> grants = rights.byKey().get(client.key());
-            Stream<Integer> groups =
-                    keepsAll || grants == null || grants.stream().anyMatch(grant -> grant.group() == Grant.EVERY_GROUP)
-                            ? Stream.of(Grant.EVERY_GROUP)
-                            : grants.stream().map(Grant::group).distinct();
+            // Administrators stay in every charter, because an empty list of keys would restrict nobody.
+            Stream<Integer> groups = client.admin()
+                            || keepsAll
+                            || grants == null
+                            || grants.stream().anyMatch(grant -> grant.group() == Grant.EVERY_GROUP)
+                    ? Stream.of(Grant.EVERY_GROUP)
+                    : grants.stream().map(Grant::group).distinct();
             groups.forEach(group -> clientsByGroup
                     .computeIfAbsent(group, first -> new ArrayList<>())
                     .add(client));
@@ -42,7 +45,7 @@ public final class CharterIndex {
         return agreed.flag("tls", true) || agreed.flag("signatures", true);
     }
 
-    /** The keys that are not restricted, and those with a right in {@code group}. */
+    /** Administrators, the keys that are not restricted, and those with a right in {@code group}. */
     public List<EnrolledClient> clients(int group) {
         return Stream.of(Grant.EVERY_GROUP, group)
                 .flatMap(each -> clientsByGroup.getOrDefault(each, List.of()).stream())

@@ -1,5 +1,6 @@
 package io.concordat.change.internal;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import java.util.List;
@@ -33,8 +34,9 @@ public final class Charters {
 
     /** See {@link EpochStart#onlyKeys}. Only a charter lacks group 0, and it always has an administrator's key. */
     static List<Bytes> onlyKeysOf(Configuration configuration) {
-        boolean charter = configuration.epoch() > 0 && configuration.group(0).isEmpty();
-        return charter && CharterIndex.provesKeys(configuration.settings())
+        // Where administrators decide jointly, group 0 too must tell revoked keys from enrolled ones.
+        boolean listed = configuration.group(0).isEmpty() || Threshold.isJoint(configuration.settings());
+        return configuration.epoch() > 0 && listed && CharterIndex.provesKeys(configuration.settings())
                 ? configuration.membership().clientKeys()
                 : List.of();
     }

@@ -1,5 +1,6 @@
 package io.concordat.change.internal;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
@@ -43,9 +44,16 @@ public final class ClientRights {
         Configuration result = to;
         for (EnrolledClient client : to.clients()) {
             Optional<List<Right>> rights = from.rights(client.key());
-            result = rights.isPresent() ? result.withRights(client.key(), rights.get()) : result;
+            result = rights.isPresent() && !decidesAlone(client, to)
+                    ? result.withRights(client.key(), rights.get())
+                    : result;
         }
         return result;
+    }
+
+    /** Such a key could lift any restriction. */
+    private static boolean decidesAlone(EnrolledClient client, Configuration in) {
+        return client.admin() && !Threshold.isJoint(in.settings());
     }
 
     /** Why {@code next} cannot have its rights; null if it can. */
@@ -61,7 +69,7 @@ public final class ClientRights {
                         "Run `concordat upgrade` when all members have release 0.4 or later.");
             }
             // Release 0.3 keeps the rights of a key that it makes an administrator's.
-            if (client.admin()) {
+            if (decidesAlone(client, next)) {
                 return "an administrator cannot be restricted; lift the restriction of the key first";
             }
         }

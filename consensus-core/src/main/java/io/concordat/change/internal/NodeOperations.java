@@ -34,5 +34,20 @@ public final class NodeOperations {
      */
     public static final int CHANGES = 9;
 
+    /**
+     * A next configuration, which the administrator approves. The answer is empty. This operation and the following
+     * three are sent only while {@code admin.approvals} is above 1, so never to a node before 0.7.
+     */
+    public static final int APPROVE = 20;
+
+    /** The digest whose approval the administrator withdraws, or no payload for any. The answer is empty. */
+    public static final int WITHDRAW = 21;
+
+    /** No payload. The answer is the member's {@code Approvals}. */
+    public static final int APPROVALS = 22;
+
+    /** A digest from the member's approvals. The answer is that configuration. */
+    public static final int APPROVED = 23;
+
     private NodeOperations() {}
 }

@@ -1,5 +1,6 @@
 package io.concordat.client.internal.change;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
@@ -15,6 +16,7 @@ import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
 import io.concordat.change.internal.SlowOpening;
+import io.concordat.client.ApprovalsNeeded;
 import io.concordat.client.ClientException;
 import io.concordat.client.MemberProgress;
 import io.concordat.client.internal.Futures;
@@ -36,6 +38,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +66,11 @@ public final class RunningChange {
         default boolean confirm() {
             return true;
         }
+
+        /** Whether others have approved the result, so that even its list of epochs must stay as it is. */
+        default boolean isExact() {
+            return false;
+        }
     }
 
     private final ClientCore client;
@@ -83,6 +91,10 @@ public final class RunningChange {
     private long tickedAt = Long.MIN_VALUE;
     private long comparedEpoch = -1;
     private @Nullable Configuration decided;
+
+    /** What this key has approved. Other administrators may complete that change. */
+    private @Nullable Configuration approved;
+
     private ClientException lastObstacle = new ClientException(ErrorCode.NO_QUORUM, "no member has answered in time");
 
     public RunningChange(
@@ -149,6 +161,11 @@ public final class RunningChange {
                     ErrorCode.TIMEOUT,
                     "the change may still take effect within a minute, and may be repeated: "
                             + RequestFailures.reason(RequestFailures.of(cause))));
+        } else if (approved != null && approved.epoch() > client.epoch() && !(cause instanceof ApprovalsNeeded)) {
+            result.completeExceptionally(new ClientException(
+                    ErrorCode.TIMEOUT,
+                    "the change may still take effect until its approval is withdrawn, and may be repeated: "
+                            + RequestFailures.reason(RequestFailures.of(cause))));
         } else {
             result.completeExceptionally(
                     cause instanceof IllegalArgumentException
@@ -210,8 +227,10 @@ public final class RunningChange {
             return;
         }
         long expires = survey.reached(NodeReport::clusterNanos) + VALID_NANOS;
-        Proposal proposal =
-                new Proposal(sparingGroups(present, next), expires, ChangeRules.needsAllVoters(present, next));
+        Proposal proposal = new Proposal(
+                edit.isExact() ? next : sparingGroups(present, next),
+                expires,
+                ChangeRules.needsAllVoters(present, next));
         if (!lacks(survey, proposal, survey.reports().keySet(), survey.failures())) {
             prepare(survey, present, proposal);
         }
@@ -237,7 +256,8 @@ public final class RunningChange {
         if (violation != null) {
             throw new ClientException(ErrorCode.USAGE, violation);
         }
-        if (isAdmin(present) && !isAdmin(next)) {
+        boolean joint = Threshold.isJoint(present.settings());
+        if (isAdmin(present) && !isAdmin(next) && !joint) {
             throw new ClientException(
                     ErrorCode.USAGE, "an administrator cannot revoke its own key; connect as another administrator");
         }
@@ -245,6 +265,14 @@ public final class RunningChange {
             return;
         }
         for (int node : Survey.numbers(next.roster().members())) {
+            // It takes two changes, and an approval is for one.
+            if (joint && FirstMove.moves(present, next, node)) {
+                throw new ClientException(
+                        ErrorCode.USAGE,
+                        Advice.with(
+                                "the first change of a cluster cannot give a member another address",
+                                "Approve any other change first, such as `concordat upgrade`."));
+            }
             ClientException failure = survey.failures().get(node);
             if (failure != null && failure.code() == ErrorCode.WRONG_VERSION) {
                 throw new ClientException(
@@ -272,9 +300,39 @@ public final class RunningChange {
             compareStates(present, Survey.numbers(next.voters()));
         } else if (tickedAt == Long.MIN_VALUE || context.now() - tickedAt > TIME_USABLE_NANOS) {
             tick(survey);
+        } else if (Threshold.isJoint(present.settings()) && isAdmin(present)) {
+            approve(survey, present, proposal);
         } else {
             collect(survey, proposal);
         }
+    }
+
+    private void approve(Survey survey, Configuration present, Proposal proposal) {
+        approved = proposal.next();
+        CompletableFuture<HeldApprovals> held = new ApprovalRequests(client, present).approve(proposal.next());
+        then(held.handle((done, failure) -> failure), failure -> {
+            if (failure == null) {
+                held.join().requireEnough(proposal, !isAdmin(proposal.next()));
+                collect(survey, proposal);
+            } else if (RequestFailures.isFinal(RequestFailures.of(failure))) {
+                refused(present, RequestFailures.of(failure));
+            } else {
+                again(RequestFailures.of(failure));
+            }
+        });
+    }
+
+    /** A change that is reported as refused must not take effect later, so its approval is withdrawn first. */
+    private void refused(Configuration present, ClientException refusal) {
+        if (approved == null) {
+            throw refusal;
+        }
+        CompletableFuture<Void> withdrawal =
+                new ApprovalRequests(client, present).withdraw(approved.digest().bytes());
+        then(withdrawal.handle((done, failure) -> failure == null), withdrawn -> {
+            approved = withdrawn ? null : approved;
+            fail(refusal);
+        });
     }
 
     private void compareStates(Configuration present, List<Integer> voters) {
@@ -358,9 +416,12 @@ public final class RunningChange {
             boolean ofMoved = refusals.keySet().stream()
                     .anyMatch(node -> FirstMove.moves(survey.configuration(), proposal.next(), node));
             if (ofMoved || refusals.size() >= survey.roster().oneCorrect()) {
-                throw new ClientException(
-                        refusals.values().iterator().next().code(),
-                        "the change is refused" + Survey.listed(refusals, client.history()));
+                refused(
+                        survey.configuration(),
+                        new ClientException(
+                                refusals.values().iterator().next().code(),
+                                "the change is refused" + Survey.listed(refusals, client.history())));
+                return;
             }
             failures.putAll(survey.failures());
             if (lacks(survey, proposal, poll.answers.keySet(), failures)) {
@@ -475,10 +536,11 @@ public final class RunningChange {
         });
     }
 
-    /** The submitted configuration that has begun an epoch, if one has. */
+    /** The submitted or approved configuration that has begun an epoch, if one has. */
     private @Nullable Configuration certified() {
         EpochHistory history = client.history();
-        for (Configuration next : submitted) {
+        for (Configuration next :
+                Stream.concat(submitted.stream(), Stream.ofNullable(approved)).toList()) {
             if (next.epoch() <= history.epoch()
                     && history.into(next.epoch()).handover().configuration().equals(next.digest())) {
                 return next;

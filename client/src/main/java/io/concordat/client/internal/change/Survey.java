@@ -174,7 +174,15 @@ public record Survey(
         }
         boolean same = one.roster().membership(0).equals(other.roster().membership(0))
                 && one.roster().protocol().equals(other.roster().protocol());
-        return same ? null : "other members";
+        // The first change builds on this configuration, so a part that one node adds would be in no difference.
+        if (!same
+                || !numbers(one.roster().members())
+                        .equals(numbers(other.roster().members()))) {
+            return "other members";
+        }
+        return one.withRoster(other.roster()).equals(other.withRoster(other.roster()))
+                ? null
+                : "other rights, types or numbers";
     }
 
     /** With the code of a refusal that a correct member has given, else NO_QUORUM. */

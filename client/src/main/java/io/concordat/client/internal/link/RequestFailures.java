@@ -26,8 +26,7 @@ public final class RequestFailures {
 
     /** The message without the code, for a list of nodes. */
     public static String reason(ClientException failure) {
-        return shortened(String.valueOf(failure.getMessage())
-                .substring(failure.code().name().length() + 2));
+        return shortened(String.valueOf(failure.getMessage()).replaceFirst("^" + failure.code() + ": ", ""));
     }
 
     /** A text of a node may have any length. */

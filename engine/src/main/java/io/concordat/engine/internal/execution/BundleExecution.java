@@ -30,12 +30,15 @@ final class BundleExecution {
     private final EpochRules rules;
     private final Sessions sessions;
     private final UserMachine user;
+    private final EndableSessions endable;
 
-    BundleExecution(GroupContext context, EpochRules rules, Sessions sessions, UserMachine user) {
+    BundleExecution(
+            GroupContext context, EpochRules rules, Sessions sessions, UserMachine user, EndableSessions endable) {
         this.context = context;
         this.rules = rules;
         this.sessions = sessions;
         this.user = user;
+        this.endable = endable;
     }
 
     BundleResult run(Bundle bundle, long index, long nowNanos) {
@@ -113,6 +116,13 @@ final class BundleExecution {
             return ended(bundle, 0, index);
         }
         List<Session> found = repeated ? List.of() : sessions.of(whose, MAX_ENDED);
+        if (!found.stream().allMatch(session -> endable.include(session, bundle.clientKey()))) {
+            return BundleResult.failed(
+                    bundle,
+                    ErrorCode.WRONG_IDENTITY,
+                    "with admin.approvals above 1, an administrator cannot end the sessions of another enrolled key;"
+                            + " revoke that key first");
+        }
         found.forEach(session -> {
             LOG.info(
                     "Audit: administrator {} has ended session {} of client {} at index {}. Its locks are free.",

@@ -57,6 +57,7 @@ public final class GroupMachine {
     private final GroupContext context;
     private final EpochRules rules;
     private final long restoreFloor;
+    private final EndableSessions endable;
     /** The machine's version in the epoch before, if this state is the base of its epoch. */
     private final @Nullable String earlierVersion;
 
@@ -98,6 +99,7 @@ public final class GroupMachine {
         this.rules = OldEpochRules.orPresent(epoch.revision());
         state.follow(rules.fingerprints());
         this.restoreFloor = epoch.restoreFloor();
+        this.endable = EndableSessions.of(settings, epoch);
         this.bounds = StateQuota.Bounds.of(settings, context.group());
         this.quota = new StateQuota(state, bounds);
         this.sessions = new Sessions(state, limits, quota);
@@ -118,7 +120,7 @@ public final class GroupMachine {
                 : earlierVersion == null ? machines : machines.after(earlierVersion);
         this.user = new UserMachine(source, state, execution, quota, changes);
         this.changedByOpen = state.fingerprint() != before;
-        this.bundles = new BundleExecution(context, rules, sessions, user);
+        this.bundles = new BundleExecution(context, rules, sessions, user, endable);
         state.writable(false);
     }
 
@@ -372,7 +374,7 @@ public final class GroupMachine {
             facts = GroupFacts.read(state);
             execution.reverted(sessions);
             user.reverted(quota);
-            bundles = new BundleExecution(context, rules, sessions, user);
+            bundles = new BundleExecution(context, rules, sessions, user, endable);
         } catch (MalformedException e) {
             throw new Invariant.Violation("the state before the batch cannot be read: " + e.getMessage());
         }

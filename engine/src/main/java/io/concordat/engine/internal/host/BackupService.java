@@ -1,12 +1,16 @@
 package io.concordat.engine.internal.host;
 
+import io.concordat.api.Access;
 import io.concordat.api.Condition;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
 import io.concordat.change.internal.Charters;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.StoredSnapshots;
+import io.concordat.engine.internal.execution.GroupRights;
 import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.replica.Replica;
 import io.concordat.error.ErrorCode;
@@ -16,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Gives an administrator the snapshots of a node, for a backup. Blocks on the disk. */
-record BackupService(HostedGroups groups) {
+record BackupService(HostedGroups groups, Bytes key) {
     private static final int SESSION_BYTES = 16;
     private static final long GIVE_UP_NANOS = 1_000_000_000;
 
@@ -81,6 +85,14 @@ record BackupService(HostedGroups groups) {
         GroupHost group = groups.get(number);
         if (group == null) {
             throw new StartRefused(ErrorCode.NOT_READY, "this node hosts no group " + number);
+        }
+        // A snapshot holds all data of its group.
+        Configuration newest = groups.history().configuration();
+        if (newest != null
+                && newest.rights(key).isPresent()
+                && new GroupRights(EpochStart.of(newest), number).refusal(key, () -> Access.READ_ALL) != null) {
+            throw new StartRefused(
+                    ErrorCode.WRONG_IDENTITY, "a backup needs the right to read the whole group " + group.name());
         }
         return group;
     }

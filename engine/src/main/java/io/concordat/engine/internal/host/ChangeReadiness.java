@@ -94,10 +94,13 @@ final class ChangeReadiness {
                 && groups.history().epoch() == present.epoch();
     }
 
-    /** Fails with {@link StartRefused}, whose code is NOT_READY if the reason may pass. */
-    CompletableFuture<Ready> sign(Proposal proposal) throws StartRefused {
-        Configuration present = groups.configuration();
-        Configuration next = proposal.next();
+    /** The checks of {@link #sign} that try no state machine, and that hold however healthy the groups are. */
+    void requirePossible(Configuration present, Configuration next) throws StartRefused {
+        requireSuccessor(present, next);
+        requireStatesFit(present, staying(next), checked(next));
+    }
+
+    private static void requireSuccessor(Configuration present, Configuration next) throws StartRefused {
         if (next.epoch() > present.epoch() + 1) {
             throw new StartRefused(ErrorCode.NOT_READY, "it has not reached epoch " + (next.epoch() - 1));
         }
@@ -106,6 +109,12 @@ final class ChangeReadiness {
             throw new StartRefused(
                     next.epoch() <= present.epoch() ? ErrorCode.WRONG_CONFIGURATION : ErrorCode.USAGE, violation);
         }
+    }
+
+    /** Fails with {@link StartRefused}, whose code is NOT_READY if the reason may pass. */
+    CompletableFuture<Ready> sign(Configuration present, Proposal proposal) throws StartRefused {
+        Configuration next = proposal.next();
+        requireSuccessor(present, next);
         if (ChangeRules.needsAllVoters(present, next) && !proposal.unanimous()) {
             throw new StartRefused(
                     ErrorCode.USAGE,
@@ -185,11 +194,11 @@ final class ChangeReadiness {
     /** The heap is planned by the limits. A state above its limit could leave too little of it at the next start. */
     private void requireStatesFit(Configuration present, List<GroupHost> staying, HostSetup next) throws StartRefused {
         for (GroupHost group : staying) {
-            Replica replica = Objects.requireNonNull(group.current.get());
+            Replica replica = group.current.get();
             long bound = EpochSettings.decode(next.settings())
                     .limitsOf(group.parts.id, next.settings())
                     .state();
-            long used = replica.applier.stateBytes();
+            long used = replica == null ? 0 : replica.applier.stateBytes();
             if (used > bound
                     && bound < GroupLimits.of(present.settings(), group.name()).state()) {
                 throw new StartRefused(

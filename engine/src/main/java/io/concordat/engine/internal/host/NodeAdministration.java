@@ -10,10 +10,10 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.Proposal;
+import io.concordat.change.internal.Ready;
 import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
-import io.concordat.runtime.Budget;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
@@ -21,20 +21,17 @@ import io.concordat.transport.wire.ClientWire;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Answers the {@link NodeOperations}. Called on I/O threads; what may take time runs in the pool. */
 public final class NodeAdministration {
     private static final Logger LOG = Logs.of(NodeAdministration.class);
-    private static final int OPEN_REQUESTS = 16;
 
     private final HostedGroups groups;
     private final NodeParts node;
     private final ChangeReadiness readiness;
-    private final AtomicReference<@Nullable Hash> audited = new AtomicReference<>();
-    private final Budget open = new Budget(OPEN_REQUESTS);
+    private final ChangeConsent consent;
+    private final OpenOperations open = new OpenOperations();
 
     interface Operation {
         CompletableFuture<Bytes> run() throws IOException, StartRefused;
@@ -44,14 +41,7 @@ public final class NodeAdministration {
         this.groups = groups;
         this.node = groups.node();
         this.readiness = new ChangeReadiness(groups);
-    }
-
-    /** A change that waits for a learner asks several times a second. */
-    private void audit(Bytes key, Configuration next) {
-        Hash request = Hash.of(key, next.digest().bytes());
-        if (!request.equals(audited.getAndSet(request))) {
-            LOG.info("Audit: the key {} asks for {}, and this node is ready for that change", key.toHex(), next);
-        }
+        this.consent = new ChangeConsent(groups, readiness, LOG);
     }
 
     /** Returns false if {@code frame} is no such operation. */
@@ -74,17 +64,38 @@ public final class NodeAdministration {
                             answer,
                             () -> CompletableFuture.completedFuture(
                                     node.epochs().newKey()));
-                case NodeOperations.READY -> {
-                    Proposal proposal = ByteReader.all(frame.joinedPayload(), Proposal::decode);
-                    Operation sign = () -> readiness.sign(proposal).thenApply(ready -> {
-                        audit(client.clientKey(), proposal.next());
-                        return ready.encode(new ByteWriter(80)).toBytes();
+                case NodeOperations.READY -> ready(answer, ByteReader.all(frame.joinedPayload(), Proposal::decode));
+                case NodeOperations.APPROVE -> {
+                    Configuration next = Configuration.decode(frame.joinedPayload());
+                    forAdministrators(answer, () -> {
+                        consent.approve(client.clientKey(), next);
+                        return CompletableFuture.completedFuture(Bytes.EMPTY);
                     });
-                    forAdministratorsAndInvited(answer, proposal.next(), sign);
+                }
+                case NodeOperations.WITHDRAW -> {
+                    Hash digest = frame.payloadLength() == 0 ? null : digestIn(frame);
+                    forAdministrators(answer, () -> {
+                        consent.withdraw(client.clientKey(), digest);
+                        return CompletableFuture.completedFuture(Bytes.EMPTY);
+                    });
+                }
+                case NodeOperations.APPROVALS ->
+                    forAdministrators(
+                            answer,
+                            () -> CompletableFuture.completedFuture(
+                                    consent.approvals().encode()));
+                case NodeOperations.APPROVED -> {
+                    Hash digest = digestIn(frame);
+                    forAdministrators(
+                            answer,
+                            () -> CompletableFuture.completedFuture(
+                                    consent.approved(digest).encode()));
                 }
                 case NodeOperations.SNAPSHOTS, NodeOperations.SNAPSHOT_PIECE ->
                     forAdministrators(
-                            answer, new BackupService(groups).operation(request.getOperation(), frame.joinedPayload()));
+                            answer,
+                            new BackupService(groups, client.clientKey())
+                                    .operation(request.getOperation(), frame.joinedPayload()));
                 default -> {
                     return false;
                 }
@@ -95,6 +106,14 @@ public final class NodeAdministration {
         return true;
     }
 
+    private static Hash digestIn(Frame frame) throws MalformedException {
+        return ByteReader.all(frame.joinedPayload(), in -> new Hash(in.raw(Hash.LENGTH)));
+    }
+
+    private static CompletableFuture<Bytes> encoded(CompletableFuture<Ready> signed) {
+        return signed.thenApply(ready -> ready.encode(new ByteWriter(80)).toBytes());
+    }
+
     private void forAdministrators(Answer answer, Operation operation) {
         if (!isAdministrator(answer.client())) {
             answer.refuse(ErrorCode.WRONG_IDENTITY, "this key is not an administrator's");
@@ -103,20 +122,21 @@ public final class NodeAdministration {
         }
     }
 
-    private void forAdministratorsAndInvited(Answer answer, Configuration next, Operation operation) {
+    private void ready(Answer answer, Proposal proposal) {
+        Bytes key = answer.client().clientKey();
+        Configuration next = proposal.next();
         Configuration newest = groups.history().configuration();
-        Invitation invitation = newest == null
-                ? null
-                : Invitation.of(newest, answer.client().clientKey()).orElse(null);
+        Invitation invitation =
+                newest == null ? null : Invitation.of(newest, key).orElse(null);
         if (newest == null || invitation == null) {
-            forAdministrators(answer, operation);
+            forAdministrators(answer, () -> encoded(consent.signForAdministrator(key, proposal)));
         } else if (next.epoch() != newest.epoch() + 1) {
             answer.refuse(ErrorCode.NOT_READY, "it is in epoch " + newest.epoch());
         } else {
             String violation = invitation.violation(
                     newest, next, node.setup().runtime().clock().wallMillis() / 1_000);
             if (violation == null) {
-                run(answer, operation);
+                run(answer, () -> encoded(consent.signForInvited(key, proposal)));
             } else {
                 answer.refuse(ErrorCode.WRONG_IDENTITY, violation);
             }
@@ -124,14 +144,16 @@ public final class NodeAdministration {
     }
 
     private void run(Answer answer, Operation operation) {
-        if (!open.take(1)) {
+        // Without TLS a client can claim any number of keys.
+        Bytes key = node.setup().facts().tls() ? answer.client().clientKey() : Bytes.EMPTY;
+        if (!open.begin(key)) {
             answer.refuse(
                     ErrorCode.NOT_READY,
-                    OPEN_REQUESTS + " requests of administrators are already in progress; try again later");
+                    OpenOperations.COMMON + " requests of administrators are already in progress; try again later");
         } else {
             node.setup().runtime().pool().execute(() -> {
                 CompletableFuture<?> unused = attempt(operation).whenComplete((payload, failure) -> {
-                    open.giveBack(1);
+                    open.end(key);
                     if (failure == null) {
                         answer.with(payload);
                     } else {

@@ -47,6 +47,9 @@ public final class ClientPort implements PortRole {
     /** Beyond limits.connections, so that clients cannot keep out the administrator who would raise that limit. */
     private static final int SPARE_FOR_ADMINISTRATORS = 8;
 
+    /** Admitted whatever others use, so that one administrator cannot keep out those who revoke it. */
+    private static final int OF_EACH_ADMINISTRATOR = 2;
+
     private static final RejectReason NO_ROOM_FOR_REQUEST = new RejectReason(
             ErrorCode.BUSY, "the node has no room for a request of this size now; see limits.receiving-bytes");
     private static final RejectReason NO_ROOM_FOR_REPLIES = new RejectReason(
@@ -183,6 +186,9 @@ public final class ClientPort implements PortRole {
         KeyUsage of = keys.get(key);
         if (of != null && of.connections >= endpoint.limits().connectionsPerClient()) {
             return "this key has reached limits.connections-per-client = " + of.connections;
+        }
+        if (admin && endpoint.tls() && (of == null || of.connections < OF_EACH_ADMINISTRATOR)) {
+            return null;
         }
         int counted = clients.size() - (admin ? SPARE_FOR_ADMINISTRATORS : 0);
         if (counted >= DescriptorBudget.ofProcess().forAdmittedClients()) {

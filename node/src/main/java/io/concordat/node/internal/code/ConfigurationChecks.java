@@ -1,5 +1,6 @@
 package io.concordat.node.internal.code;
 
+import io.concordat.approval.internal.ApprovalRules;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
@@ -43,6 +44,7 @@ public final class ConfigurationChecks {
                 throw ConfigRefused.usage(key + " has no effect among the settings", "a change of the " + key);
             }
         }
+        refuse(ApprovalRules.violation(configuration));
         ofProtocol(configuration.roster().protocol(), configuration.membership(), configuration.settings());
         ofGroupLimits(
                 configuration.settings(),
@@ -69,7 +71,15 @@ public final class ConfigurationChecks {
 
     /** For a new cluster. */
     public static void ofPriorities(Settings agreed, Roster roster) {
-        String violation = LeaderPriorities.violation(Settings.NONE, agreed, roster);
+        refuse(LeaderPriorities.violation(Settings.NONE, agreed, roster));
+    }
+
+    /** For a new cluster. */
+    public static void ofApprovals(Settings agreed, int administrators) {
+        refuse(ApprovalRules.violation(agreed, administrators));
+    }
+
+    private static void refuse(@Nullable String violation) {
         if (violation != null) {
             throw ConfigRefused.usage(violation, "");
         }

@@ -171,6 +171,7 @@ public record FormingPlan(
         SortedMap<String, String> settings = new TreeMap<>(agreed);
         settings.keySet().removeAll(ConfigKeys.OUTSIDE_SETTINGS);
         Protocols.checkSettings(PROTOCOL, Settings.of(settings));
+        ConfigurationChecks.ofApprovals(Settings.of(settings), 1);
         ConfigurationChecks.ofPriorities(Settings.of(settings), withoutKeys());
         List<String> services =
                 List.of(ConfigKeys.text(Settings.of(agreed), "services").split("\\s*,\\s*"));

@@ -87,6 +87,7 @@ public record LocalCluster(
                         groups,
                         Settings.of(agreed))
                 .withRevision(revision);
+        ConfigurationChecks.ofApprovals(file.settings(), 1);
         ConfigurationChecks.ofPriorities(file.settings(), file.roster());
         return file;
     }

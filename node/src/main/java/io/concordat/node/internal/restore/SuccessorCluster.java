@@ -1,5 +1,6 @@
 package io.concordat.node.internal.restore;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
@@ -116,7 +117,7 @@ public final class SuccessorCluster {
     private static List<EnrolledClient> clients(Configuration wanted, Bytes id, @Nullable Path secret) {
         List<EnrolledClient> clients = new ArrayList<>(wanted.clients());
         clients.removeIf(EnrolledClient::isOfSecret);
-        if (secret != null && !wanted.roster().byzantine()) {
+        if (secret != null && !wanted.roster().byzantine() && !Threshold.isJoint(wanted.settings())) {
             Ed25519Key key = FormingPlan.secret(secret.toString()).administrator(id);
             clients.add(new EnrolledClient(EnrolledClient.SECRET, key.publicKey(), true));
         }
