@@ -25,10 +25,8 @@ import io.concordat.protocol.Receipt;
 import io.concordat.remote.Protocols;
 import io.concordat.remote.internal.EpochProofs;
 import io.concordat.remote.internal.ReceiptJson;
+import io.concordat.runtime.internal.SavedText;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +78,8 @@ final class ProofFile {
 
     /** Whether the file names the format of a proof. It may still be damaged or forged. */
     static boolean resemblesProof(InputFile file) throws IOException {
-        return FORMATS.matcher(file.first(MAX_BYTES).toUtf8()).find();
+        return FORMATS.matcher(SavedText.decode(file.first(MAX_BYTES).toArray()))
+                .find();
     }
 
     /** Checks every proof in {@code file}. Of each: {@code ok}, and what it proves, or the field that is wrong. */
@@ -89,19 +88,9 @@ final class ProofFile {
         if (content.length() > MAX_BYTES) {
             throw CommandFailed.usage(file.name() + " is too large for a proof file", "what --receipt or export wrote");
         }
-        String text;
-        try {
-            text = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(content.toArray()))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            return List.of(refuted(new NotProof("form", "it is not text")));
-        }
-        List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
-        boolean each = !lines.isEmpty() && lines.stream().allMatch(l -> l.startsWith("{") && l.endsWith("}"));
-        return (each ? lines : List.of(text))
-                .stream().map(new ProofFile(known)::check).toList();
+        return ProofText.objects(SavedText.decode(content.toArray())).stream()
+                .map(new ProofFile(known)::check)
+                .toList();
     }
 
     private Map<String, Object> check(String text) {
@@ -155,7 +144,7 @@ final class ProofFile {
         return Json.object("ok", false, "field", why.field(), "message", String.valueOf(why.getMessage()));
     }
 
-    private static Map<String, Object> receipt(JsonNode in, EpochProofs keys) throws NotProof {
+    private Map<String, Object> receipt(JsonNode in, EpochProofs keys) throws NotProof {
         Receipt receipt = readReceipt(in, keys);
         String error = keys.check(receipt.context().group(), receipt).validate(receipt);
         if (error != null) {
@@ -165,17 +154,11 @@ final class ProofFile {
                     ? new NotProof("receipt", error)
                     : new NotProof(error.substring(0, colon), error.substring(colon + 2));
         }
-        Map<String, Object> out = Json.object("ok", true, "proves", "receipt");
-        out.put("session", receipt.bundle().session().toHex());
-        out.put("number", receipt.number());
-        out.put("epoch", receipt.context().epoch());
-        out.put("index", receipt.batch().index());
-        out.put("refused", receipt.outcome().refused());
-        out.put("result", receipt.outcome().bytes().toHex());
-        out.put(
-                "signers",
-                receipt.replies().stream().map(Receipt.SignedReply::node).toList());
-        return out;
+        try {
+            return ReceiptFacts.of(receipt, known);
+        } catch (MalformedException e) {
+            throw new NotProof("number", String.valueOf(e.getMessage()));
+        }
     }
 
     private static Map<String, Object> evidence(JsonNode in, EpochProofs keys) throws NotProof {

@@ -17,6 +17,7 @@ import io.concordat.node.Json;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -178,6 +179,27 @@ class ProofsTest {
         assertThat(refused(other, keys, "index")).containsEntry("field", "certificate");
         Files.writeString(other, text.replace("\"cluster\":\"", "\"cluster\":\"00"));
         assertThat(refused(other, keys, "cluster")).containsEntry("field", "cluster");
+    }
+
+    @Test
+    void aMailedReceiptShowsWhatItProvesAndHidesNoDamagedOne() throws IOException {
+        Path file = saved("counter add mailed", 0);
+        String text = Files.readString(file).strip();
+        Map<String, Object> signed = JsonText.object(text);
+        String mail = "Dear auditor,\r\n> " + text.replaceAll(".{74}", "$0\r\n> ") + "\r\nRegards\r\n";
+
+        Files.writeString(file, mail, StandardCharsets.UTF_16);
+        assertThat(Ran.json("verify", file.toString(), "--keys", keys).exits(0).object())
+                .containsEntry("groupName", "main")
+                .containsEntry("client", signed.get("client"))
+                .containsEntry("command", signed.get("command"))
+                .containsEntry("result", signed.get("result"))
+                .doesNotContainKeys("clientName", "commandText");
+
+        for (String damaged : List.of(text.substring(1), text.substring(0, 300))) {
+            Files.writeString(file, mail + damaged);
+            Ran.json("verify", file.toString(), "--keys", keys).exits(7);
+        }
     }
 
     @Test
