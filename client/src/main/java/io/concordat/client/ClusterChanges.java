@@ -33,6 +33,7 @@ import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.Messages;
 import io.concordat.client.internal.link.RequestFailures;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +42,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -222,7 +225,18 @@ public final class ClusterChanges {
     private CompletableFuture<Configuration> change(
             BiFunction<Configuration, Survey, Configuration> edit, Duration timeout) {
         long deadline = context.deadline(timeout);
-        FirstMove steps = new FirstMove((next, survey) -> completed(next, edit.apply(next, survey), survey.history()));
+        Set<Integer> warned = new TreeSet<>();
+        FirstMove steps = new FirstMove((next, survey) -> {
+            Configuration edited = completed(next, edit.apply(next, survey), survey.history());
+            if (warned.addAll(MemberKeys.untraced(next, edited, clientKeys))) {
+                Logs.of(ClusterChanges.class)
+                        .warn(
+                                "The client keys of the nodes {} are unknown, so they are not revoked, and no successor"
+                                        + " inherits their rights. Check the keys with `concordat client ls`.",
+                                warned);
+            }
+            return edited;
+        });
         CompletableFuture<Configuration> first = run(timeout, steps);
         CompletableFuture<Configuration> result = new CompletableFuture<>();
         Futures.whenDone(result, () -> first.cancel(false));
@@ -337,7 +351,7 @@ public final class ClusterChanges {
             }
             return next.roster()
                     .member(node)
-                    .map(old -> Succession.replaced(next, old, successor))
+                    .map(old -> Succession.replaced(MemberKeys.attributed(next, node, clientKeys), old, successor))
                     .orElseGet(() -> without(next.withMember(successor.asVoter(true)), node));
         };
         return change(replace, timeout);

@@ -1,6 +1,7 @@
 package io.concordat.api;
 
 import io.concordat.bytes.Bytes;
+import java.util.Optional;
 
 /** One command during its execution. Valid only until {@link StateMachine#apply} returns. */
 public interface Command extends Expiry {
@@ -12,6 +13,14 @@ public interface Command extends Expiry {
     /** The sender's public key, 32 bytes. */
     default Bytes clientKey() {
         return session();
+    }
+
+    /**
+     * The name under which the sender's key is enrolled. It stays the same when the key is rotated, so use it to record
+     * who owns something. Empty for a key without a name, and before engine revision 7.
+     */
+    default Optional<String> clientName() {
+        return Optional.empty();
     }
 
     /** Its number within the session: 1, 2, 3 … */

@@ -12,6 +12,7 @@ import io.concordat.change.Right;
 import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.KeyInheritance;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.client.Administration;
@@ -268,6 +269,25 @@ public final class ConcordatAdmin implements AutoCloseable {
         Ed25519Key key = Ed25519Key.generate(new SecureRandom());
         addClient(checked(() -> new EnrolledClient(name, key.publicKey(), false)), rights);
         return new ClientFile(key, false).write();
+    }
+
+    /**
+     * Gives a client or another administrator a new key, and revokes its old one. It keeps its name, role and rights,
+     * so state machines take it for the same caller. Its sessions do not pass to the new key.
+     */
+    public Configuration rotateClient(String nameOrKey, Bytes newKey) {
+        return change(next -> checked(() -> {
+            Bytes key = keyOf(nameOrKey, next);
+            EnrolledClient old = next.clients().stream()
+                    .filter(client -> client.key().equals(key))
+                    .findFirst()
+                    .orElseThrow();
+            if (old.isOfSecret()) {
+                throw new IllegalArgumentException("the key '" + old.name()
+                        + "' is derived from the secret; add an administrator, and revoke this key");
+            }
+            return KeyInheritance.replaced(next, key, new EnrolledClient(old.name(), newKey, old.admin()));
+        }));
     }
 
     /** The rights of a client, by its name or its key in hex; empty if it is not restricted. */

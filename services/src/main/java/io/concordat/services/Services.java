@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -344,6 +345,11 @@ public final class Services implements StateMachine {
         @Override
         public Bytes clientKey() {
             return command().clientKey();
+        }
+
+        @Override
+        public Optional<String> clientName() {
+            return command().clientName();
         }
 
         @Override

@@ -23,6 +23,7 @@ public final class EpochSettings {
     private static final String ONLY_KEYS = "epoch.only-keys";
     private static final String PRIORITIES = "epoch.priorities";
     private static final String OWNERS = "epoch.owners";
+    private static final String NAMES = "epoch.names";
 
     private EpochSettings() {}
 
@@ -44,6 +45,7 @@ public final class EpochSettings {
         values.put(ONLY_KEYS, start.onlyKeys().stream().map(Bytes::toHex).collect(Collectors.joining(",")));
         values.put(PRIORITIES, start.priorities().encode());
         values.put(OWNERS, start.owners().encode());
+        values.put(NAMES, start.names().encode());
         // The floor is also an agreed setting, which only a restored cluster has.
         if (start.restoreFloor() > 0) {
             values.put(RestoreFloor.KEY, Long.toString(start.restoreFloor()));
@@ -74,6 +76,7 @@ public final class EpochSettings {
                 Stream.of(settings.text(ONLY_KEYS, "").split(",", -1))
                         .filter(key -> !key.isEmpty())
                         .map(Bytes::fromHex)
-                        .toList());
+                        .toList(),
+                ClientNames.decode(settings.text(NAMES, "")));
     }
 }

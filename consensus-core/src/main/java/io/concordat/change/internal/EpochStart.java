@@ -35,7 +35,8 @@ public record EpochStart(
         RightsTable rights,
         LeaderPriorities priorities,
         StateOwners owners,
-        List<Bytes> onlyKeys) {
+        List<Bytes> onlyKeys,
+        ClientNames names) {
 
     /** Of a group that is hosted without a {@link Configuration}. */
     public static final EpochStart PLAIN = new EpochStart(
@@ -48,7 +49,8 @@ public record EpochStart(
             RightsTable.NONE,
             LeaderPriorities.NONE,
             StateOwners.NONE,
-            List.of());
+            List.of(),
+            ClientNames.NONE);
 
     public EpochStart {
         stateBytes = Collections.unmodifiableSortedMap(new TreeMap<>(stateBytes));
@@ -74,7 +76,8 @@ public record EpochStart(
                 ClientRights.table(configuration),
                 LeaderPriorities.of(configuration.settings(), configuration.roster()),
                 StateOwners.of(configuration),
-                Charters.onlyKeysOf(configuration));
+                Charters.onlyKeysOf(configuration),
+                ClientNames.of(configuration.clients(), configuration.revision()));
     }
 
     public EpochStart withRevision(int other) {
@@ -88,7 +91,8 @@ public record EpochStart(
                 rights,
                 priorities,
                 owners,
-                onlyKeys);
+                onlyKeys,
+                names);
     }
 
     public EpochStart withPendingOfNode(long bytes) {
@@ -102,12 +106,23 @@ public record EpochStart(
                 rights,
                 priorities,
                 owners,
-                onlyKeys);
+                onlyKeys,
+                names);
     }
 
     public EpochStart beginningAt(long index, int leader) {
         return new EpochStart(
-                revision, restoreFloor, stateBytes, pendingOfNode, index, leader, rights, priorities, owners, onlyKeys);
+                revision,
+                restoreFloor,
+                stateBytes,
+                pendingOfNode,
+                index,
+                leader,
+                rights,
+                priorities,
+                owners,
+                onlyKeys,
+                names);
     }
 
     /** Whether {@code client} may fill all of {@code group}, and not only the share of one key. */

@@ -23,6 +23,9 @@ public record Invitation(int node, long expires, boolean promotes) {
     /** Part of the reason for a token that is too old. */
     public static final String EXPIRED = "has expired at ";
 
+    /** Part of the reason for a change that is not the one which the member expects. */
+    public static final String ONLY = "this key may only ";
+
     private static final Pattern TO_JOIN = Pattern.compile("join node-(\\d{1,9}) until ([1-9]\\d{0,11})( and vote)?");
     private static final Pattern TO_VOTE = Pattern.compile("promote node-(\\d{1,9})");
     private static final Pattern OF_NODE = Pattern.compile("joined node-(\\d{1,9})");
@@ -67,10 +70,30 @@ public record Invitation(int node, long expires, boolean promotes) {
 
     /** {@code next} with the two keys that the new machine has drawn, and without the key of the token. */
     public Configuration joined(Configuration next, Bytes nodeKey, Bytes clientKey) {
-        List<EnrolledClient> clients = new ArrayList<>(next.clients());
-        clients.removeIf(client -> of(client).equals(Optional.of(this)));
-        clients.add(promotes ? new Invitation(node, 0, true).enrolled(clientKey) : ofNode(node, clientKey));
-        return next.withMember(member(next).withKey(nodeKey)).withClients(clients);
+        return withClientKey(next.withMember(member(next).withKey(nodeKey)), ofJoined(node, clientKey, promotes));
+    }
+
+    /** Enrols the token or the client key of a learner. It replaces an open token, and inherits its restriction. */
+    public static Configuration withClientKey(Configuration next, EnrolledClient key) {
+        Bytes token = next.clients().stream()
+                .filter(client -> of(client).isPresent() && nodeOf(client) == nodeOf(key))
+                .map(EnrolledClient::key)
+                .findFirst()
+                .orElse(Bytes.EMPTY);
+        return KeyInheritance.replaced(next, token, key);
+    }
+
+    /** The client key of a learner that has its own keys. */
+    public static EnrolledClient ofJoined(int node, Bytes key, boolean promotes) {
+        return promotes ? new Invitation(node, 0, true).enrolled(key) : ofNode(node, key);
+    }
+
+    /** The node whose number is in the name of {@code client}, or 0. */
+    static int nodeOf(EnrolledClient client) {
+        Matcher name = OF_NODE.matcher(client.name());
+        return name.matches()
+                ? Integer.parseInt(name.group(1))
+                : of(client).map(Invitation::node).orElse(0);
     }
 
     public Configuration promoted(Configuration next) {
@@ -89,7 +112,10 @@ public record Invitation(int node, long expires, boolean promotes) {
         return new EnrolledClient("joined node-" + node, key, false);
     }
 
-    /** Ends the rights for nodes that are no learners, and revokes the client keys of joined nodes that have left. */
+    /**
+     * Ends the rights for nodes that are no learners, and revokes the client keys of joined nodes that have left. The
+     * remaining keys get the restrictions and the names that are due to them.
+     */
     public static Configuration tidied(Configuration next) {
         List<EnrolledClient> clients = new ArrayList<>();
         for (EnrolledClient client : next.clients()) {
@@ -106,7 +132,7 @@ public record Invitation(int node, long expires, boolean promotes) {
                 }
             }
         }
-        return next.withClients(clients);
+        return MemberKeys.named(Succession.restricted(next.withClients(clients)));
     }
 
     /**
@@ -137,7 +163,7 @@ public record Invitation(int node, long expires, boolean promotes) {
         if (!hasJoined() && second >= expires) {
             return "the token for node " + node + " " + EXPIRED + Instant.ofEpochSecond(expires);
         }
-        String other = "this key may only " + (hasJoined() ? "promote node " : "give keys to node ") + node;
+        String other = ONLY + (hasJoined() ? "promote node " : "give keys to node ") + node;
         ClusterMember changed = next.roster().member(node).orElse(null);
         if (changed == null || present.roster().voter(node).isPresent()) {
             return other;

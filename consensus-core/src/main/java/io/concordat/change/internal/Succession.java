@@ -73,9 +73,19 @@ public final class Succession {
 
     /** {@code next} with {@code learner} as a voter and without {@code old}, whose name it gets unless it has one. */
     public static Configuration replaced(Configuration next, ClusterMember old, ClusterMember learner) {
-        return MemberKeys.revoked(next, old)
+        return MemberKeys.revoked(MemberKeys.rightsPassed(next, old, learner), old)
                 .withMember(heir(learner, old).asVoter(true))
                 .withoutMember(old.node());
+    }
+
+    /** A successor can use its client key before it is promoted, so it is restricted from the beginning. */
+    static Configuration restricted(Configuration next) {
+        Configuration result = next;
+        for (ClusterMember lost : next.roster().members()) {
+            Optional<ClusterMember> successor = successor(next.roster(), lost);
+            result = successor.isPresent() ? MemberKeys.rightsPassed(result, lost, successor.get()) : result;
+        }
+        return result;
     }
 
     private static ClusterMember heir(ClusterMember learner, ClusterMember old) {

@@ -22,7 +22,8 @@ class EpochSettingsTest {
             RightsTable.NONE,
             new LeaderPriorities(new TreeMap<>(Map.of(1, -5, 3, 10))),
             new StateOwners(true, List.of(0, 4), List.of(Bytes.wrap(new byte[32]))),
-            List.of(Bytes.utf8("one key"), Bytes.utf8("another")));
+            List.of(Bytes.utf8("one key"), Bytes.utf8("another")),
+            new ClientNames(new TreeMap<>(Map.of(Bytes.utf8("one key"), "a name, with é"))));
 
     @Test
     void aStartTravelsWithTheAgreedSettingsAndReplacesTheOneBefore() {

@@ -5,10 +5,13 @@ import io.concordat.api.Changes.Change;
 import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.ClientNames;
 import io.concordat.change.internal.EpochMembers;
+import io.concordat.change.internal.EpochStart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -21,6 +24,7 @@ final class CurrentCommand implements Command, EpochMembers {
     private final MachineCalls calls;
     private final int revision;
     private final GroupRights rights;
+    private final ClientNames names;
     private Sessions sessions;
     private EpochMembers members = EpochMembers.NONE;
     private long clusterNanos;
@@ -40,9 +44,10 @@ final class CurrentCommand implements Command, EpochMembers {
 
     private record Emitted(Bytes session, Bytes event) {}
 
-    CurrentCommand(Sessions sessions, MachineCalls calls, int revision, GroupRights rights) {
+    CurrentCommand(Sessions sessions, MachineCalls calls, EpochStart epoch, GroupRights rights) {
+        this.names = epoch.names();
         this.rights = rights;
-        this.revision = revision;
+        this.revision = epoch.revision();
         this.sessions = sessions;
         this.calls = calls;
     }
@@ -103,6 +108,11 @@ final class CurrentCommand implements Command, EpochMembers {
     public Bytes clientKey() {
         Session sender = sessions.find(session);
         return sender == null ? session : sender.clientKey();
+    }
+
+    @Override
+    public Optional<String> clientName() {
+        return names.nameOf(clientKey());
     }
 
     @Override

@@ -41,6 +41,7 @@ public record ExecutionRules(SortedMap<String, String> values) {
             // They decide no result, but which stored proposals are valid under PBFT.
             values.put(LeaderPriorities.KEY, priorities);
         }
+        EpochSettings.decode(settings).names().fingerprint().ifPresent(names -> values.put("names of clients", names));
         values.put(MACHINE, machine.replace('\n', ' '));
         return new ExecutionRules(values);
     }

@@ -106,8 +106,7 @@ public final class GroupMachine {
         this.facts = GroupFacts.read(state);
         Bytes configuration = state.get(GroupFacts.CONFIGURATION_KEY);
         this.membership = configuration == null ? null : Membership.decode(configuration);
-        this.execution = new CurrentCommand(
-                sessions, machines.calls(), epoch.revision(), new GroupRights(epoch, context.group()));
+        this.execution = new CurrentCommand(sessions, machines.calls(), epoch, new GroupRights(epoch, context.group()));
         execution.batch(facts.index(), facts.effectiveNanos());
         EpochEnd marked = EpochEnd.read(state);
         this.end = marked != null && marked.ends(context) ? marked : null;

@@ -7,6 +7,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.ClientNames;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Membership;
 import io.concordat.engine.internal.execution.MachineSource;
@@ -196,6 +197,10 @@ public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
             Supplier<StateMachine> selected = machines.select(group, first.settings());
             versions.add(group.name() + " " + MachineSource.version(group.name(), selected));
         }
+        // Released clients would refuse a further key in the handshake.
+        ClientNames.of(first.clients(), first.revision())
+                .fingerprint()
+                .ifPresent(names -> versions.add("names " + names));
         return ClusterFile.shown(String.join(", ", versions), 64);
     }
 

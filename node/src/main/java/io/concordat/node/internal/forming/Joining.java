@@ -1,10 +1,12 @@
 package io.concordat.node.internal.forming;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.KeyInheritance;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.Succession;
 import io.concordat.client.ClientException;
@@ -27,7 +29,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,11 +136,15 @@ final class Joining {
         }
         EnrolledClient program =
                 new EnrolledClient(MemberKeys.nameFor(plan.self().name()), own.programKey(), false);
-        Stream<EnrolledClient> others =
-                next.clients().stream().filter(client -> !client.name().equals(program.name()));
-        return next.withMember(FormingPlan.member(plan.self(), next.lastNode() + 1, own.key()))
+        Bytes earlier = next.clients().stream()
+                .filter(client -> client.name().equals(program.name()))
+                .map(EnrolledClient::key)
+                .findFirst()
+                .or(() -> next.roster().member(replaced).flatMap(lost -> MemberKeys.of(next, lost)))
+                .orElse(Bytes.EMPTY);
+        return KeyInheritance.replaced(next, earlier, program)
+                .withMember(FormingPlan.member(plan.self(), next.lastNode() + 1, own.key()))
                 .withoutMember(replaced)
-                .withoutMember(invited)
-                .withClients(Stream.concat(others, Stream.of(program)).toList());
+                .withoutMember(invited);
     }
 }

@@ -18,6 +18,7 @@ import io.concordat.simulation.internal.machines.RegisterMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -372,6 +373,11 @@ public final class ObservedMachine implements StateMachine {
         @Override
         public Bytes clientKey() {
             return outer.clientKey();
+        }
+
+        @Override
+        public Optional<String> clientName() {
+            return outer.clientName();
         }
 
         @Override

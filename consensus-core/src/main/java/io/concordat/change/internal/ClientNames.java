@@ -1,0 +1,74 @@
+package io.concordat.change.internal;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.EnrolledClient;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The names by which state machines know the client keys of one epoch. They decide results, so which names count is
+ * part of the engine revision. Immutable.
+ */
+public record ClientNames(SortedMap<Bytes, String> byKey) {
+    public static final ClientNames NONE = new ClientNames(new TreeMap<>());
+
+    /** The first engine revision in which a name is an identity. */
+    public static final int REVISION = 7;
+
+    /** The form of a name that a user chooses. It has no space, so it cannot be that of an {@link Invitation}. */
+    public static final String CHOSEN = "[A-Za-z0-9][A-Za-z0-9._@-]{0,62}";
+
+    public ClientNames {
+        byKey = Collections.unmodifiableSortedMap(new TreeMap<>(byKey));
+    }
+
+    /** A name with a node's number is left out: it changes at a promotion, and a restore reuses the numbers. */
+    public static ClientNames of(List<EnrolledClient> clients, int revision) {
+        SortedMap<Bytes, String> byKey = new TreeMap<>();
+        for (EnrolledClient client : clients) {
+            if (revision >= REVISION && !client.name().isEmpty() && Invitation.nodeOf(client) == 0) {
+                byKey.put(client.key(), client.name());
+            }
+        }
+        return new ClientNames(byKey);
+    }
+
+    public Optional<String> nameOf(Bytes key) {
+        return Optional.ofNullable(byKey.get(key));
+    }
+
+    /** In epoch 0 the names come from each node's file, so nodes compare this. Empty if there are no names. */
+    public Optional<String> fingerprint() {
+        return byKey.isEmpty()
+                ? Optional.empty()
+                : Optional.of("#" + Hash.of(Bytes.utf8(encode())).toHex().substring(0, 16));
+    }
+
+    /** Text, for {@link EpochSettings}. */
+    String encode() {
+        ByteWriter out = new ByteWriter(256);
+        byKey.forEach((key, name) -> out.sized(key).sized(Bytes.utf8(name)));
+        return Base64.getEncoder().encodeToString(out.toBytes().toArray());
+    }
+
+    static ClientNames decode(String text) {
+        ByteReader in = new ByteReader(Bytes.wrap(Base64.getDecoder().decode(text)));
+        SortedMap<Bytes, String> byKey = new TreeMap<>();
+        try {
+            while (in.remaining() > 0) {
+                byKey.put(in.sized(in.remaining()), in.sized(in.remaining()).toUtf8());
+            }
+        } catch (MalformedException e) {
+            throw new IllegalArgumentException("the names of clients: " + e.getMessage(), e);
+        }
+        return new ClientNames(byKey);
+    }
+}
