@@ -18,7 +18,7 @@ import java.util.Map;
  * result is an ordinary directory for {@link io.concordat.Concordat#node}.
  *
  * <p>A line does not prove who has written it, so exchange lines and fingerprints over an authentic channel. All
- * parties trust the administrator, who can change the members. Every call may be repeated, also after a crash.
+ * parties trust the administrators, who can change the members. Every call may be repeated, also after a crash.
  * Wrong lines, settings and directories are refused with {@link IllegalArgumentException}, and foreign content of
  * {@code data} with an {@link IOException}. Immutable.
  */
@@ -48,12 +48,25 @@ public final class Founding {
      *     agreed settings and {@code jvm.heap}. The other keys of {@code node.toml} are each founder's own
      */
     public Founding(String protocol, Collection<String> founders, String administrator, Map<String, String> settings) {
-        this.terms = checked(() -> new FoundingTerms(protocol, founders, administrator, settings));
+        this(protocol, founders, List.of(administrator), settings);
+    }
+
+    /**
+     * As above, with the lines of several administrators, in any order. The setting {@code admin.approvals} says how
+     * many of them must ask for a change.
+     */
+    public Founding(
+            String protocol,
+            Collection<String> founders,
+            Collection<String> administrators,
+            Map<String, String> settings) {
+        this.terms = checked(() -> new FoundingTerms(protocol, founders, administrators, settings));
     }
 
     /**
      * Stores a founder's keys and a random nonce in a new directory, and returns its public line. Until {@link #found},
-     * a further call can correct the name or the address.
+     * a further call can correct the name or the address. A running cluster can {@linkplain Invitations#admit admit}
+     * the line too.
      *
      * @param member {@code NAME=HOST:PORT}; clients use the next port
      */
@@ -63,7 +76,17 @@ public final class Founding {
 
     /** Stores an administrator's key as {@code admin.toml} in a new directory, and returns its public line. */
     public static String prepareAdministrator(Path directory) throws IOException {
-        return checked(new AdministratorDirectory(directory)::prepare);
+        return prepareAdministrator(directory, "");
+    }
+
+    /** As above, with a name of up to 63 letters, digits and . _ - @. */
+    public static String prepareAdministrator(Path directory, String name) throws IOException {
+        return checked(() -> new AdministratorDirectory(directory).prepare(name));
+    }
+
+    /** The names of the administrators, sorted. */
+    public List<String> administrators() {
+        return terms.administrators().values().stream().sorted().toList();
     }
 
     /** 64 hexadecimal digits, which are equal only for equal lines and settings. The first 32 are the cluster's id. */
@@ -87,7 +110,7 @@ public final class Founding {
         });
     }
 
-    /** Finishes the prepared directory of a founder or of the administrator. Contacts no other party. */
+    /** Finishes the prepared directory of a founder or of an administrator. Contacts no other party. */
     public Result found(Path directory) throws IOException {
         return checked(() -> {
             PartyDirectory party = PartyDirectory.of(directory);

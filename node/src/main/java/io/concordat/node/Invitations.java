@@ -2,7 +2,7 @@ package io.concordat.node;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
-import io.concordat.change.EnrolledClient;
+import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.MemberNames;
@@ -13,14 +13,14 @@ import io.concordat.error.ErrorCode;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.forming.JoinAttempt;
 import io.concordat.node.internal.forming.Vacancy;
+import io.concordat.node.internal.founding.Applicant;
+import io.concordat.node.internal.founding.PreparedJoin;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -31,6 +31,14 @@ import java.util.Map;
  * // on n4:
  * Invitations.join(JoinToken.parse(token), directory, Map.of(), Duration.ofMinutes(1));
  * Node node = Concordat.node(directory).start();
+ * }</pre>
+ *
+ * <p>A token is a secret, and its bearer gets the seat. Between parties, exchange only public data instead:
+ *
+ * <pre>{@code
+ * String line = Founding.prepare(directory, "e=n5:7400");                   // on n5
+ * Invitations.admit(admin, line, JoinTerms.voter());                        // by the administrators
+ * Invitations.join(clusterToml, directory, Map.of(), Duration.ofMinutes(1)); // on n5
  * }</pre>
  */
 public final class Invitations {
@@ -57,6 +65,12 @@ public final class Invitations {
      */
     public static JoinToken invite(
             ConcordatAdmin admin, MemberAddress address, String name, Duration valid, boolean promote) {
+        return invite(admin, address, name, valid, promote ? JoinTerms.voter() : JoinTerms.learner());
+    }
+
+    /** As above, for a member that may be restricted. */
+    public static JoinToken invite(
+            ConcordatAdmin admin, MemberAddress address, String name, Duration valid, JoinTerms terms) {
         if (valid.toSeconds() < 1 || valid.compareTo(LONGEST) > 0) {
             throw new ClientException(ErrorCode.USAGE, "a token is valid for one second to 30 days");
         }
@@ -70,13 +84,8 @@ public final class Invitations {
             if (Invitation.of(next, key.publicKey()).isPresent()) {
                 return next;
             }
-            int node = vacancy.number(next);
-            List<EnrolledClient> clients = new ArrayList<>(next.clients());
-            clients.removeIf(client -> Invitation.of(client)
-                    .filter(earlier -> earlier.node() == node)
-                    .isPresent());
-            clients.add(new Invitation(node, expires, promote).enrolled(key.publicKey()));
-            return vacancy.filled(next, vacant).withClients(clients);
+            Invitation invitation = new Invitation(vacancy.number(next), expires, terms.promotes);
+            return terms.enrol(vacancy.filled(next, vacant), invitation.enrolled(key.publicKey()));
         });
         // Between two updates of the history there is no configuration.
         admin.configuration();
@@ -110,6 +119,50 @@ public final class Invitations {
                             + "`, and add another one");
         }
         return invite(admin, new MemberAddress(lost.host(), lost.peerPort(), lost.clientPort()), valid, true);
+    }
+
+    /**
+     * As above, for the machine that has published {@code line}. The line must have the name or the address of {@code
+     * node}. Otherwise as {@link #admit}.
+     */
+    public static ClusterMember replace(ConcordatAdmin admin, int node, String line) {
+        return addByLine(admin, line, JoinTerms.voter(), node);
+    }
+
+    /**
+     * Adds the learner that has published {@code line} with {@link Founding#prepare}. The change is the same whichever
+     * administrator asks, and the call may be repeated. Throws {@link ClientException}.
+     *
+     * @param line may be a whole mail
+     */
+    public static ClusterMember admit(ConcordatAdmin admin, String line, JoinTerms terms) {
+        return addByLine(admin, line, terms, 0);
+    }
+
+    private static ClusterMember addByLine(ConcordatAdmin admin, String line, JoinTerms terms, int replaced) {
+        Applicant applicant = Applicant.read(line);
+        return applicant.in(admin.configuration()).orElseGet(() -> {
+            Vacancy vacancy = applicant.vacancy(admin, replaced);
+            Configuration now = admin.change(next -> applicant.in(next).isPresent()
+                    ? next
+                    : terms.enrol(
+                            vacancy.filled(next, applicant.line().key()),
+                            Invitation.ofJoined(
+                                    vacancy.number(next), applicant.line().programKey(), terms.promotes)));
+            return applicant.in(now).orElseThrow();
+        });
+    }
+
+    /**
+     * Finishes the prepared directory of a member that was {@linkplain #admit admitted}. It starts nothing, and may be
+     * repeated. Throws {@link ClientException}: WRONG_IDENTITY until the change is in force.
+     *
+     * @param clusterFile an authentic copy of {@code cluster.toml}. A file {@code epochs} next to it is read too
+     * @param settings keys of {@code node.toml}
+     */
+    public static ClusterMember join(Path clusterFile, Path directory, Map<String, String> settings, Duration timeout)
+            throws IOException {
+        return PreparedJoin.run(clusterFile, directory, settings, timeout);
     }
 
     /**

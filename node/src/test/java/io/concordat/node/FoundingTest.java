@@ -7,16 +7,22 @@ import io.concordat.Concordat;
 import io.concordat.api.Node;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.Right;
+import io.concordat.config.Settings;
 import io.concordat.error.StartRefused;
+import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.node.Founding.Result;
+import io.concordat.node.internal.founding.FounderDirectory;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -85,13 +91,13 @@ class FoundingTest {
 
     @Tag("slow")
     @Test
-    void pbftFoundersServeAndACorrectedOneRecovers() throws Exception {
+    void pbftFoundersServeAndACorrectedOneRecoversAndIsReplaced() throws Exception {
         foundWithOneMistake("pbft");
     }
 
     @Tag("nightly")
     @Test
-    void raftFoundersServeAndACorrectedOneRecovers() throws Exception {
+    void raftFoundersServeAndACorrectedOneRecoversAndIsReplaced() throws Exception {
         foundWithOneMistake("raft");
     }
 
@@ -122,6 +128,7 @@ class FoundingTest {
                     .filteredOn(EnrolledClient::admin)
                     .extracting(EnrolledClient::name)
                     .containsExactly("admin");
+            replaceByLine(ops, corrected);
         }
         assertThat(Founding.prepare(a, founding.members().get(0))).isEqualTo(lines.get(0));
         assertThat(founding.found(a)).isEqualTo(Result.UNCHANGED);
@@ -264,5 +271,80 @@ class FoundingTest {
         assertThatThrownBy(() -> Founding.prepareAdministrator(a)).hasMessageContaining("nothing was touched");
 
         assertThat(with(SETTINGS).found(a)).isEqualTo(Result.FOUNDED);
+    }
+
+    @Test
+    void aLineMayBeWrappedAtAnyColumn() {
+        String expected = with(SETTINGS).fingerprint();
+
+        for (int width = 10; width <= 80; width++) {
+            assertThat(withLast("Hello,\n> " + lines.get(3).replaceAll(".{" + width + "}", "$0\n> "))
+                            .fingerprint())
+                    .isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void severalAdministratorsCountOnceEachInAnyOrder() throws IOException {
+        Path second = root.resolve("second");
+        String renamed = Founding.prepareAdministrator(second, "other");
+        String named = Founding.prepareAdministrator(second, "ops@b");
+        Founding founding = new Founding("pbft", lines, List.of(admin, named), SETTINGS);
+
+        founding.found(second);
+
+        assertThat(ClusterFile.read(second.resolve("cluster.toml")).enrolled())
+                .filteredOn(EnrolledClient::admin)
+                .extracting(EnrolledClient::name)
+                .hasSize(2)
+                .contains("ops@b");
+        assertThat(founding.fingerprint())
+                .isEqualTo(new Founding("pbft", lines, List.of(named, admin), SETTINGS).fingerprint())
+                .isNotEqualTo(new Founding("pbft", lines, List.of(admin, renamed), SETTINGS).fingerprint());
+        assertThatThrownBy(() -> new Founding("pbft", lines, List.of(named, renamed), SETTINGS))
+                .hasMessageContaining("two administrators");
+    }
+
+    @Test
+    void theKeysOfAVoterCannotJoinWithANewNonce() throws IOException {
+        with(SETTINGS).found(a);
+        ClusterFile first = ClusterFile.read(a.resolve("cluster.toml"));
+        delete(a, "data", "node.toml", "cluster.toml", "founder.txt");
+        Founding.prepare(a, "a=127.0.0.1:1");
+
+        assertThatThrownBy(() -> new FounderDirectory(a).join(first, first.history(), Settings.NONE))
+                .hasMessageContaining("may have voted");
+    }
+
+    private void replaceByLine(ConcordatAdmin ops, Node lost) throws Exception {
+        List<Right> reading = List.of(Right.read("tally", ""));
+        ops.setRights("member-d", reading);
+        lost.close();
+        Path home = root.resolve("successor");
+        Path file = a.resolve("cluster.toml");
+        Duration timeout = Duration.ofMinutes(1);
+        String line = Founding.prepare(home, "d=127.0.0.1:" + PortAllocator.freeRun(2));
+        assertThatThrownBy(() -> Invitations.admit(ops, line, JoinTerms.voter()))
+                .hasMessageContaining("member replace 4");
+        assertThatThrownBy(() -> Invitations.join(file, home, Map.of(), timeout))
+                .hasMessageContaining("has not added");
+
+        ClusterMember added = Invitations.replace(ops, 4, line);
+        assertThat(Invitations.replace(ops, 4, line)).isEqualTo(added);
+        assertThat(Invitations.join(file, home, Map.of(), timeout)).isEqualTo(added);
+        start("successor");
+
+        Eventually.eventually(
+                "it promotes itself",
+                () -> ops.configuration().roster().voter(5).isPresent());
+        assertThat(ops.clients())
+                .contains(new EnrolledClient(
+                        "member-d",
+                        ClientFile.read(home.resolve("client.toml")).key().publicKey(),
+                        false));
+        assertThat(ops.rights("member-d")).contains(reading);
+        assertThat(Invitations.join(file, home, Map.of(), timeout).voter()).isTrue();
+        assertThatThrownBy(() -> Invitations.admit(ops, lines.get(3), JoinTerms.voter()))
+                .hasMessageContaining("removed member");
     }
 }

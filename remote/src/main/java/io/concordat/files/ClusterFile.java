@@ -161,7 +161,7 @@ public record ClusterFile(
         for (TomlFile entry : toml.has("name") ? toml.tables("name") : List.<TomlFile>of()) {
             entry.allowOnly("in [[name]]", List.of("name", "public-key"));
             String name = entry.text("name");
-            if (!name.matches("[\\w.-]{1,128}")) {
+            if (!name.matches("[\\w.@-]{1,128}")) {
                 throw ConfigRefused.usage(origin + ": '" + name + "' is not a valid name", "letters, digits, . _ -");
             }
             names.put(entry.hex("public-key", 32), name);

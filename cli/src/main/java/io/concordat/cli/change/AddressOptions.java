@@ -16,7 +16,7 @@ final class AddressOptions {
     private static final int PORTS_PER_NODE = 10;
     private static final int HIGHEST_BASE_PORT = 65_532;
 
-    @Option(names = "--host", required = true, paramLabel = "H", description = "The member's host, or HOST:PORT.")
+    @Option(names = "--host", paramLabel = "H", description = "The member's host, or HOST:PORT.")
     private String host = "";
 
     @Option(
@@ -24,6 +24,14 @@ final class AddressOptions {
             paramLabel = "P",
             description = "The member's port for peers. Clients use P+1, HTTP uses P+2, and etcd clients use P+3.")
     private @Nullable Integer basePort;
+
+    /** Throws for a port without a host. */
+    boolean given() {
+        if (host.isEmpty() && basePort != null) {
+            throw CommandFailed.usage("--base-port needs a host", "--host H with it");
+        }
+        return !host.isEmpty();
+    }
 
     /** @param usualPort for a host, if no port was given */
     MemberAddress address(ToIntFunction<String> usualPort) {

@@ -3,6 +3,7 @@ package io.concordat.cli.change;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.ClientNames;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
@@ -49,15 +50,15 @@ public final class ClientCommands {
 
     @Command(
             name = "add",
-            description = "Generate a key and enrol it. The command writes a directory with everything that a"
-                    + " client needs: client.toml or admin.toml, cluster.toml and epochs. With --read or"
-                    + " --write, the key has only those rights.")
+            description = "Enrol the key of a public line, or generate a key and enrol it. For a generated key, the"
+                    + " command writes a directory with everything that a client needs: client.toml or admin.toml,"
+                    + " cluster.toml and epochs. With --read or --write, the key has only those rights.")
     void add(
             @Option(
                             names = "--name",
                             paramLabel = "N",
-                            description = "The client's name, of letters, digits and . _ - @ (default: derived"
-                                    + " from the key).")
+                            description = "The client's name, of letters, digits and . _ - @ (default: that in"
+                                    + " the line, or derived from the key).")
                     @Nullable
                     String chosen,
             @Option(
@@ -66,24 +67,23 @@ public final class ClientCommands {
                             defaultValue = "client",
                             description = "The role of the key (default client).")
                     Role role,
-            @Option(
-                            names = "--out",
-                            paramLabel = "DIR",
-                            description = "A new or empty directory for the files (default clients/NAME in the"
-                                    + " cluster's directory). Required when you add an administrator with a"
-                                    + " secret.")
-                    @Nullable
-                    Path out,
+            @Mixin KeyOptions source,
             @Mixin RightOptions rights,
             @Mixin ChangeOptions options)
             throws IOException {
+        Path out = source.out;
+        if (source.line != null) {
+            if (out != null) {
+                throw CommandFailed.usage("with --line no key is generated, so nothing is written", "--line or --out");
+            }
+            EnrolledClient read = KeyOptions.read(source.line, role == Role.admin);
+            String name = name(chosen != null || read.name().isEmpty() ? chosen : read.name(), role, read.key());
+            enrol(new EnrolledClient(name, read.key(), read.admin()), rights, options);
+            return;
+        }
         ClientFile identity = new ClientFile(Ed25519Key.generate(new SecureRandom()), role == Role.admin);
         Bytes key = identity.key().publicKey();
-        String name = chosen != null ? chosen : role + "-" + key.toHex().substring(0, 8);
-        if (!name.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}")) {
-            throw CommandFailed.usage(
-                    "'" + name + "' cannot be the name of a client", "up to 63 letters, digits, . _ - @");
-        }
+        String name = name(chosen, role, key);
         if (rights.given() && role == Role.admin) {
             throw CommandFailed.usage(
                     "an administrator cannot be restricted", "--role client, or no --read and --write");
@@ -107,6 +107,62 @@ public final class ClientCommands {
         result.put("directory", directory.toAbsolutePath().normalize().toString());
         result.put("epoch", done.epoch());
         options.output.result(result, "added the " + role + " " + name + ": " + file);
+    }
+
+    private static String name(@Nullable String chosen, Role role, Bytes key) {
+        String name = chosen != null ? chosen : role + "-" + key.toHex().substring(0, 8);
+        if (!name.matches(ClientNames.CHOSEN)) {
+            throw CommandFailed.usage(
+                    "'" + name + "' cannot be the name of a client", "up to 63 letters, digits, . _ - @");
+        }
+        return name;
+    }
+
+    private static void enrol(EnrolledClient client, RightOptions rights, ChangeOptions options) {
+        boolean restricted = rights.given();
+        Configuration now = options.apply(admin -> {
+            ClientEnrolment.requireFree(admin.configuration(), client);
+            return restricted ? admin.addClient(client, rights.in(firstGroup(admin))) : admin.addClient(client);
+        });
+        String role = client.admin() ? "admin" : "client";
+        String key = client.key().toHex();
+        options.output.result(
+                Json.object("name", client.name(), "role", role, "key", key, "epoch", now.epoch()),
+                "added the " + role + " " + client.name() + " with the key " + key);
+    }
+
+    @Command(
+            name = "rotate-key",
+            description = "Give a client or another administrator the key of a public line, and revoke its old key."
+                    + " It keeps its name, role and rights.")
+    void rotateKey(
+            @Parameters(paramLabel = "NAME|KEY") String client,
+            @Option(
+                            names = "--line",
+                            required = true,
+                            paramLabel = "FILE",
+                            description = "A file with the line of `concordat prepare` for a new directory.")
+                    Path line,
+            @Mixin ChangeOptions options) {
+        Map<String, Object> result = options.apply(admin -> {
+            EnrolledClient old = admin.clients().stream()
+                    .filter(each -> isCalled(each, client))
+                    .findFirst()
+                    .orElseThrow(() -> CommandFailed.usage(
+                            "no enrolled client has the name or key '" + client + "'", "one that `client ls` shows"));
+            Bytes key = KeyOptions.read(line, old.admin()).key();
+            if (key.equals(old.key()) && !options.output.json()) {
+                Output.say("note: " + client + " has this key already. For a new key, prepare a new directory.");
+            }
+            return Json.object(
+                    "client",
+                    client,
+                    "key",
+                    key.toHex(),
+                    "epoch",
+                    admin.rotateClient(client, key).epoch());
+        });
+        options.output.result(result, client + " has the key " + result.get("key"));
     }
 
     /** A revoked client of this name may have left its directory. */
@@ -158,7 +214,7 @@ public final class ClientCommands {
     }
 
     /** It is called main, unless a program has named it. */
-    private static String firstGroup(ConcordatAdmin admin) {
+    static String firstGroup(ConcordatAdmin admin) {
         return admin.first().groups().get(0).name();
     }
 

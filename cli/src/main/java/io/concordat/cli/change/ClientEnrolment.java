@@ -50,7 +50,7 @@ record ClientEnrolment(String name, ClientFile drawn, Path directory, List<Right
             String attempt = admin.first().id().toHex() + " " + name + " ";
             boolean resumed = wasInterrupted(directory) && resumes(present, attempt);
             Bytes key = (resumed ? ClientFile.read(file()) : drawn).key().publicKey();
-            requireFreeName(present, key);
+            requireFree(present, new EnrolledClient(name, key, drawn.admin()));
             if (!resumed) {
                 OutputDirectory.fill(directory, () -> {
                     SecretFile.create(file(), drawn.write());
@@ -86,12 +86,20 @@ record ClientEnrolment(String name, ClientFile drawn, Path directory, List<Right
         return false;
     }
 
-    private void requireFreeName(Configuration present, Bytes key) {
+    static void requireFree(Configuration present, EnrolledClient added) {
+        String name = added.name();
+        Bytes key = added.key();
+        for (EnrolledClient client : present.clients()) {
+            if (client.key().equals(key) && !client.equals(added)) {
+                throw CommandFailed.usage(
+                        "this key is enrolled already, as '" + client.name() + "'", "the line of a new directory");
+            }
+        }
         if (present.clients().stream()
                 .anyMatch(client -> client.name().equals(name) && !client.key().equals(key))) {
-            throw CommandFailed.usage("there is a client '" + name + "' already", "another name, or `client revoke`");
+            throw CommandFailed.usage(
+                    "there is a client '" + name + "' already", "another name, `client rotate-key` or `client revoke`");
         }
-        EnrolledClient added = new EnrolledClient(name, key, drawn.admin());
         if (added.isOfSecret()
                 || present.roster().members().stream().anyMatch(member -> MemberKeys.isOf(member, added))) {
             throw CommandFailed.usage(

@@ -1,6 +1,9 @@
 package io.concordat.cli.change;
 
 import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
@@ -13,7 +16,10 @@ import io.concordat.node.Invitations;
 import io.concordat.node.JoinToken;
 import io.concordat.node.Json;
 import io.concordat.node.NodeProcesses;
+import io.concordat.node.internal.directory.EpochFiles;
+import io.concordat.node.internal.founding.FounderDirectory;
 import io.concordat.runtime.internal.SavedText;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +38,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Join a cluster with the token of `member add`: generate a key, write the node's directory,"
                     + " and start the node as a learner in the background. A later `concordat node DIR` takes over"
-                    + " from that process.",
+                    + " from that process. After `member add --line`, give the cluster's file and the prepared DIR.",
             ""
         },
         footer = {
@@ -40,6 +46,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  concordat join \"$(concordat member add --host 127.0.0.1 --promote --cluster my)\" my/node-4",
             "  concordat join - /var/lib/concordat/node --no-start --set jvm.heap=2GiB < token",
+            "  concordat join cluster.toml prepared",
             "",
             "Exit status: 0 joined, 1 the node did not start, 2 the token is damaged or DIR is not empty, 3 no quorum,"
                     + " 4 run it again with the same DIR, 8 the token is used, withdrawn or expired."
@@ -50,14 +57,14 @@ public final class JoinCommand extends ResultCommand {
 
     @Parameters(
             index = "0",
-            paramLabel = "TOKEN",
-            description = "The token that `member add` printed; - reads it from stdin.")
+            paramLabel = "TOKEN|FILE",
+            description = "The token that `member add` printed; - reads it from stdin. Or a copy of cluster.toml.")
     private String token = "";
 
     @Parameters(
             index = "1",
             paramLabel = "DIR",
-            description = "A new or empty directory, or the directory of a node that is waiting for its cluster.")
+            description = "A new, empty or prepared directory, or that of a node that is waiting for its cluster.")
     private Path directory = Path.of("");
 
     @Option(
@@ -75,15 +82,27 @@ public final class JoinCommand extends ResultCommand {
 
     @Override
     public Integer call() throws IOException {
-        JoinToken parsed = JoinToken.parse(
-                token.equals("-") ? SavedText.decode(System.in.readNBytes(2 * JoinToken.MAX_LENGTH + 4)) : token);
-        Map<String, String> own = inherited(parsed);
+        JoinToken parsed = namesFile()
+                ? null
+                : JoinToken.parse(
+                        token.equals("-")
+                                ? SavedText.decode(System.in.readNBytes(2 * JoinToken.MAX_LENGTH + 4))
+                                : token);
+        Map<String, String> own = parsed == null ? new TreeMap<>() : inherited(parsed);
         settings.forEach((key, value) ->
                 own.put(key.strip(), ConfigKeys.named(key.strip()).portable(value.strip())));
         boolean waits = Files.isDirectory(directory) && NodeProcesses.isInUse(directory);
-        ClusterMember member = Invitations.join(parsed, directory, own, timeout);
-        boolean hosted = parsed.configuration().groups().stream()
-                .anyMatch(group -> group.services().isEmpty());
+        ClusterMember member = parsed == null
+                ? Invitations.join(Path.of(token), directory, own, timeout)
+                : Invitations.join(parsed, directory, own, timeout);
+        Configuration joined = EpochFiles.history(directory, ClusterFile.read(directory.resolve(ClusterFile.NAME)))
+                .configuration();
+        if (joined == null) {
+            throw CommandFailed.usage(
+                    directory + " belongs to a founder of this cluster", "`concordat node " + directory + "`");
+        }
+        boolean hosted =
+                joined.groups().stream().anyMatch(group -> group.services().isEmpty());
         long pid = noStart || hosted || waits ? 0 : start(member.node());
         Map<String, Object> result = Json.object("node", member.node(), "role", MemberCommands.role(member));
         result.put("address", MemberCommands.address(member));
@@ -98,13 +117,20 @@ public final class JoinCommand extends ResultCommand {
             result.put("name", member.name());
         }
         output.result(result, "node " + MemberNames.shown(member) + " has joined in " + directory + "; " + next);
-        if (!output.json()) {
+        if (!output.json() && !member.voter()) {
             Output.say(
-                    parsed.promotes()
+                    MemberKeys.of(joined, member)
+                                    .flatMap(key -> Invitation.of(joined, key))
+                                    .isPresent()
                             ? "It becomes a voter when it has caught up; `concordat member ls` shows its progress."
                             : "`concordat member promote " + member.node() + "` makes it a voter.");
         }
         return 0;
+    }
+
+    /** A token must not be taken for a path, because errors repeat paths. */
+    private boolean namesFile() {
+        return token.endsWith(".toml") || (new FounderDirectory(directory).isPrepared() && new File(token).exists());
     }
 
     /** The nodes of one directory run on one host. Their addresses to bind may have ports, and are left out. */

@@ -15,10 +15,13 @@ import io.concordat.client.MemberAddress;
 import io.concordat.client.MemberProgress;
 import io.concordat.files.HostAddress;
 import io.concordat.node.Invitations;
-import io.concordat.node.JoinToken;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.internal.forming.LineKind;
+import io.concordat.remote.internal.forming.SignedLine;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +39,7 @@ import picocli.CommandLine.Parameters;
 /** Lists and changes the members. */
 @Command(
         name = "member",
+        subcommands = MemberAddCommand.class,
         description = "List, add, promote, remove and replace the members of a running cluster.",
         footer = {
             "",
@@ -51,7 +55,7 @@ import picocli.CommandLine.Parameters;
                     + " is not an administrator's, or a node runs an old release."
         })
 public final class MemberCommands {
-    private static final Duration SUCCESSOR_TOKEN = Duration.ofHours(1);
+    static final Duration TOKEN_LIFE = Duration.ofHours(1);
 
     @Command(
             name = "ls",
@@ -94,80 +98,6 @@ public final class MemberCommands {
         return new HostAddress(member.host(), member.peerPort()).toString();
     }
 
-    @Command(
-            name = "add",
-            description = {
-                "Add a learner, and print a token with which one machine can join as that learner (see"
-                        + " `concordat join`). The token works once; keep it secret. Without a port, the node uses"
-                        + " the same ports as the other members, or the next ten ports if it shares their host."
-                        + " Repeating the command for the same address replaces an unused token. If the address or"
-                        + " name belongs to a voter that does not answer, the learner becomes that voter's"
-                        + " successor, and promoting it removes the voter.",
-                ""
-            })
-    void add(
-            @Mixin AddressOptions at,
-            @Option(
-                            names = "--name",
-                            paramLabel = "NAME",
-                            description = "A name for the member. Commands accept it instead of the member's number.")
-                    @Nullable
-                    String name,
-            @Option(names = "--promote", description = "Let the node promote itself to a voter when it has caught up.")
-                    boolean promote,
-            @Option(
-                            names = "--ttl",
-                            paramLabel = "TIME",
-                            defaultValue = "1h",
-                            description = "How long the token is valid (default 1h).")
-                    Duration valid,
-            @Mixin ChangeOptions options) {
-        JoinToken token = apply(
-                options,
-                admin -> Invitations.invite(
-                        admin,
-                        at.address(host -> {
-                            admin.configuration();
-                            return AddressOptions.nextPort(host, admin.history());
-                        }),
-                        name == null ? "" : name,
-                        valid,
-                        promote));
-        report(options.output, token);
-        ClusterMember added = token.member();
-        if (!Hosts.resolves(added.host())) {
-            Output.say(
-                    "note: " + added.host() + " does not resolve here. If it is misspelt, use `concordat member move "
-                            + added.node() + " --host H`.");
-        }
-    }
-
-    private static void report(Output output, JoinToken token) {
-        ClusterMember added = token.member();
-        ClusterMember lost = Succession.predecessor(token.configuration().roster(), added.node())
-                .orElse(null);
-        Map<String, Object> result = Json.object("node", added.node(), "role", role(added), "address", address(added));
-        result.put("epoch", token.configuration().epoch());
-        result.put("expires", token.expires().toString());
-        result.put("token", token.text());
-        if (!added.name().isEmpty()) {
-            result.put("name", added.name());
-        }
-        if (lost != null) {
-            result.put("replaces", lost.node());
-        }
-        output.result(result, token.text());
-        if (!output.json()) {
-            Output.say("node " + MemberNames.shown(added) + " is a learner at " + address(added) + ". Before "
-                    + token.expires() + ", run there: concordat join TOKEN DIR");
-            if (lost != null) {
-                Output.say("Its promotion removes node " + MemberNames.shown(lost)
-                        + ", which does not answer. Until then, `concordat member remove " + added.node()
-                        + "` undoes this.");
-            }
-        }
-    }
-
     @Command(name = "promote", description = "Make a learner a voter. Waits until it has caught up.")
     void promote(
             @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
@@ -193,7 +123,7 @@ public final class MemberCommands {
     @Command(
             name = "replace",
             description = {
-                "Replace a member, and pass its name on. Without --with, NODE must be a lost voter. The"
+                "Replace a member, and pass on its name and rights. Without --with, NODE must be a lost voter. The"
                         + " command then prints a token with which a new machine joins at the same address, catches"
                         + " up, and takes that voter's place.",
                 ""
@@ -206,13 +136,31 @@ public final class MemberCommands {
                             description = "Promote this learner and remove NODE, in one step.")
                     @Nullable
                     String learner,
-            @Mixin ChangeOptions options) {
+            @Option(
+                            names = "--line",
+                            paramLabel = "FILE",
+                            description = "Instead of a token: the successor's line, with NODE's name or address.")
+                    @Nullable
+                    Path line,
+            @Mixin ChangeOptions options)
+            throws IOException {
+        if (line != null) {
+            if (learner != null) {
+                throw CommandFailed.usage("two successors are given", "--with or --line");
+            }
+            String text = SignedLine.read(line, LineKind.FOUNDER).text();
+            apply(
+                    options,
+                    admin -> MemberAddCommand.report(
+                            options.output,
+                            Invitations.replace(admin, lost(admin, member, options), text),
+                            admin.configuration()));
+            return;
+        }
         if (learner == null) {
-            report(options.output, apply(options, admin -> {
-                int node = number(admin, member);
-                options.key().beforeRemoving(admin.configuration(), node);
-                return Invitations.replace(admin, node, SUCCESSOR_TOKEN);
-            }));
+            MemberAddCommand.report(
+                    options.output,
+                    apply(options, admin -> Invitations.replace(admin, lost(admin, member, options), TOKEN_LIFE)));
             return;
         }
         apply(options, admin -> {
@@ -231,6 +179,12 @@ public final class MemberCommands {
         });
     }
 
+    private static int lost(ConcordatAdmin admin, String member, ChangeOptions options) {
+        int node = number(admin, member);
+        options.key().beforeRemoving(admin.configuration(), node);
+        return node;
+    }
+
     private static Configuration removing(
             ConcordatAdmin admin, int node, ChangeOptions options, Supplier<Configuration> change) {
         Configuration present = admin.configuration();
@@ -245,7 +199,7 @@ public final class MemberCommands {
                 && admin.first().roster().member(node).isPresent()) {
             Output.say("note: the client key of node " + node
                     + " could not be identified. If its directory has a client.toml, revoke that key with"
-                    + " `concordat client revoke`.");
+                    + " `concordat client revoke`. No successor has inherited its rights.");
         }
         return now;
     }
@@ -265,6 +219,9 @@ public final class MemberCommands {
             @Option(names = "--force", description = "Accept a host that does not resolve on this machine.")
                     boolean force,
             @Mixin ChangeOptions options) {
+        if (!to.given()) {
+            throw CommandFailed.usage("the new address is missing", "--host H");
+        }
         change(member, options, (admin, node) -> {
             Optional<ClusterMember> present = admin.configuration().roster().member(node);
             MemberAddress target =
@@ -304,7 +261,7 @@ public final class MemberCommands {
         });
     }
 
-    private static <T> T apply(ChangeOptions options, Function<ConcordatAdmin, T> change) {
+    static <T> T apply(ChangeOptions options, Function<ConcordatAdmin, T> change) {
         return options.apply(
                 admin -> change.apply(admin.withClientKeysOfNodes(new KeyFiles(options.directory()).ofNodes())));
     }

@@ -4,10 +4,10 @@ import io.concordat.cli.GroupSize;
 import io.concordat.cli.Output;
 import io.concordat.cli.ProtocolName;
 import io.concordat.cli.ResultCommand;
-import io.concordat.files.InputFile;
 import io.concordat.node.Founding;
 import io.concordat.node.Json;
-import io.concordat.runtime.internal.SavedText;
+import io.concordat.remote.internal.forming.LineKind;
+import io.concordat.remote.internal.forming.SignedLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,8 +30,6 @@ import picocli.CommandLine.Parameters;
             "  concordat found a a.txt b.txt c.txt --admin ops.txt --protocol raft --group ledger"
         })
 public final class FoundCommand extends ResultCommand {
-    /** Far more than a line has, even in UTF-16. */
-    private static final int LONGEST_FILE = 16 << 10;
 
     @Parameters(index = "0", paramLabel = "DIR", description = "The directory that was given to `concordat prepare`.")
     private Path directory = Path.of("");
@@ -48,8 +46,8 @@ public final class FoundCommand extends ResultCommand {
             names = "--admin",
             required = true,
             paramLabel = "FILE",
-            description = "The file with the administrator's line.")
-    private Path admin = Path.of("");
+            description = "A file with an administrator's line; repeatable.")
+    private List<Path> admins = new ArrayList<>();
 
     @Option(
             names = "--protocol",
@@ -79,12 +77,9 @@ public final class FoundCommand extends ResultCommand {
 
     @Override
     public Integer call() throws IOException {
-        List<String> lines = new ArrayList<>();
-        for (Path file : founders) {
-            lines.add(read(file));
-        }
+        List<String> lines = read(founders, LineKind.FOUNDER);
         groups.forEach(group -> settings.merge("groups", group, (given, more) -> given + "," + more));
-        Founding founding = new Founding(protocol, lines, read(admin), settings);
+        Founding founding = new Founding(protocol, lines, read(admins, LineKind.ADMINISTRATOR), settings);
         Founding.Result outcome = dryRun ? founding.check(directory) : founding.found(directory);
         if (outcome == Founding.Result.WITHOUT_NONCE) {
             Output.say("WARNING: the data of " + directory + " lacks the nonce of its line. Without data, this"
@@ -97,9 +92,17 @@ public final class FoundCommand extends ResultCommand {
             Output.say("note: " + advice + ".");
         }
         output.result(
-                Json.object("result", result, "fingerprint", founding.fingerprint(), "members", founding.members()),
-                result + ": " + protocol + " with " + String.join(", ", founding.members()) + "\nfingerprint "
-                        + founding.fingerprint());
+                Json.object(
+                        "result",
+                        result,
+                        "fingerprint",
+                        founding.fingerprint(),
+                        "members",
+                        founding.members(),
+                        "administrators",
+                        founding.administrators()),
+                result + ": " + protocol + " with " + String.join(", ", founding.members()) + "; administered by "
+                        + String.join(", ", founding.administrators()) + "\nfingerprint " + founding.fingerprint());
         return 0;
     }
 
@@ -111,9 +114,11 @@ public final class FoundCommand extends ResultCommand {
         };
     }
 
-    private static String read(Path file) throws IOException {
-        try (InputFile in = InputFile.open(file)) {
-            return SavedText.decode(in.first(LONGEST_FILE).toArray());
+    private static List<String> read(List<Path> files, LineKind kind) throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (Path file : files) {
+            lines.add(SignedLine.read(file, kind).text());
         }
+        return lines;
     }
 }

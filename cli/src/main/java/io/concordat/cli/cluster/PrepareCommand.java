@@ -4,6 +4,7 @@ import io.concordat.cli.ResultCommand;
 import io.concordat.files.ConfigRefused;
 import io.concordat.node.Founding;
 import io.concordat.node.Json;
+import io.concordat.remote.ClientLines;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -11,34 +12,47 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The first step of a founding. */
+/** Generates keys on the machine that will use them. */
 @Command(
         name = "prepare",
-        description = "Generate the keys of one founder of a cluster, and print its public line for `concordat found`.",
+        description = "Generate the keys of a member, an administrator or a client, and print their public line."
+                + " `found`, `member add --line` and `client add --line` read it.",
         footer = {
             "",
             "Examples:",
             "  concordat prepare a --self a=h1:7400 > a.txt",
-            "  concordat prepare ops --admin > ops.txt"
+            "  concordat prepare ops --admin > ops.txt",
+            "  concordat prepare shop --client --name shop > shop.txt"
         })
 public final class PrepareCommand extends ResultCommand {
     @Parameters(paramLabel = "DIR", description = "A new or empty directory.")
     private Path directory = Path.of("");
 
-    @Option(names = "--self", paramLabel = "NAME=HOST:PORT", description = "This founder's name and address.")
+    @Option(
+            names = "--self",
+            paramLabel = "NAME=HOST:PORT",
+            description = "Prepare a member with this name and address.")
     private @Nullable String self;
 
-    @Option(names = "--admin", description = "Prepare the cluster's administrator instead of a founder.")
+    @Option(names = "--admin", description = "Prepare an administrator.")
     private boolean admin;
+
+    @Option(names = "--client", description = "Prepare a client.")
+    private boolean client;
+
+    @Option(names = "--name", paramLabel = "N", description = "The name of the administrator or the client.")
+    private String name = "";
 
     @Override
     public Integer call() throws IOException {
-        if (admin == (self != null)) {
+        if (self == null ? admin == client : admin || client || !name.isEmpty()) {
             throw ConfigRefused.usage(
-                    "a directory is prepared for either a founder or the administrator",
-                    "--self NAME=HOST:PORT, or --admin");
+                    "a directory is prepared for one member, administrator or client",
+                    "--self NAME=HOST:PORT, or --admin [--name N], or --client [--name N]");
         }
-        String line = self == null ? Founding.prepareAdministrator(directory) : Founding.prepare(directory, self);
+        String line = self != null
+                ? Founding.prepare(directory, self)
+                : admin ? Founding.prepareAdministrator(directory, name) : ClientLines.prepareClient(directory, name);
         output.result(Json.object("directory", directory.toString(), "line", line), line);
         return 0;
     }

@@ -12,19 +12,14 @@ import io.concordat.error.internal.Advice;
 import io.concordat.files.AddressOverrides;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
-import io.concordat.files.ConfigKey;
-import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
-import io.concordat.files.HeapBudget;
 import io.concordat.files.NewMember;
 import io.concordat.files.NodeFile;
-import io.concordat.files.TlsSettings;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.Invitations;
-import io.concordat.node.internal.directory.InitialLimits;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.DurableFiles;
@@ -36,7 +31,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -67,7 +61,9 @@ public final class JoinAttempt {
 
     public ClusterMember run(Map<String, String> settings) throws IOException {
         try {
-            Settings own = checked(settings);
+            JoinSettings chosen = JoinSettings.of(settings);
+            certificates = chosen.certificates();
+            Settings own = chosen.fitting(token.configuration());
             AddressOverrides.read(directory);
             boolean existed = Files.exists(directory);
             boolean resumed = begin();
@@ -90,20 +86,6 @@ public final class JoinAttempt {
             throw new ClientException(
                     e.code(), String.valueOf(e.asIllegalArgument().getMessage()));
         }
-    }
-
-    private Settings checked(Map<String, String> settings) {
-        TreeMap<String, String> own = new TreeMap<>(settings);
-        ConfigKeys.check(own, ConfigKey.Scope.NODE, NodeFile.NAME);
-        // The directory is still empty, so a relative path cannot begin there.
-        TlsSettings tls = TlsSettings.of(own, TlsSettings.WORKING_DIRECTORY);
-        tls = tls.values().isEmpty() ? TlsSettings.ofEnvironment() : tls;
-        own.putAll(tls.values());
-        certificates = tls.forMember();
-        InitialLimits.addToNode(own);
-        Configuration agreed = token.configuration();
-        HeapBudget.check(agreed.settings(), agreed.groups().size(), ConfigKeys.bytes(Settings.of(own), "jvm.heap"));
-        return Settings.of(own);
     }
 
     /** Returns whether an earlier attempt for this node has begun here. */
@@ -234,6 +216,12 @@ public final class JoinAttempt {
             // A refusal of a certificate has its own advice, and says nothing about the token.
             if (cause.code() != ErrorCode.WRONG_IDENTITY || Advice.isIn(String.valueOf(cause.getMessage()))) {
                 return cause;
+            }
+            if (String.valueOf(cause.getMessage()).contains(Invitation.ONLY)) {
+                return new ClientException(
+                        ErrorCode.WRONG_VERSION,
+                        "members before release 0.7 cannot pass the rights of a token on to node " + node
+                                + ". Upgrade them, or join with the line of `concordat prepare`");
             }
             // The clocks of the members decide, and this one may differ.
             String why = String.valueOf(cause.getMessage()).contains(Invitation.EXPIRED)

@@ -6,26 +6,26 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
 import io.concordat.node.internal.directory.NewHome;
+import io.concordat.remote.ClientLines;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 
-/** The directory of the first administrator, who needs no nonce because it never votes. */
+/** The directory of one of the first administrators, who needs no nonce because it never votes. */
 public record AdministratorDirectory(Path path) implements PartyDirectory {
     boolean isPrepared() {
         return Files.exists(identity()) && Files.notExists(path.resolve(NodeFile.KEY_FILE));
     }
 
     /** Returns the line. */
-    public String prepare() throws IOException {
+    public String prepare(String name) throws IOException {
         if (!isPrepared()) {
             PartyFiles.requireOnly(path, Set.of(ClientFile.ADMIN));
             DurableFiles.createDirectories(path);
         }
-        return SignedLine.write(SignedLine.ADMINISTRATOR, List.of(), PartyFiles.clientKey(identity(), true));
+        return ClientLines.prepareAdministrator(path, name);
     }
 
     @Override
@@ -46,10 +46,11 @@ public record AdministratorDirectory(Path path) implements PartyDirectory {
     }
 
     private ClusterFile first(FoundingTerms terms) {
-        if (!ClientFile.read(identity()).key().publicKey().equals(terms.administrator())) {
+        if (!terms.administrators()
+                .containsKey(ClientFile.read(identity()).key().publicKey())) {
             throw new ConfigRefused(
                     ErrorCode.WRONG_IDENTITY,
-                    "the administrator's line does not have the key in " + identity(),
+                    "the list of administrators' lines does not have the key in " + identity(),
                     "the line that prepare prints for this directory");
         }
         return terms.first();

@@ -2,20 +2,21 @@ package io.concordat.node.internal.founding;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.files.ConfigRefused;
+import io.concordat.remote.internal.forming.LineKind;
 import io.concordat.remote.internal.forming.Peer;
+import io.concordat.remote.internal.forming.SignedLine;
 import java.util.List;
 
 /**
- * What one founder publishes. Methods refuse with {@link ConfigRefused}.
+ * What one founder publishes, or a member that joins later. Methods refuse with {@link ConfigRefused}.
  *
  * @param revision the newest engine revision of its release
  * @param programKey with which the program that hosts the member is a client
  */
-record Founder(Peer peer, int revision, Bytes nonce, Bytes programKey, Bytes key) {
-    private static final List<String> FIELDS = List.of("[!-~]{1,400}", "\\d{1,9}", "[0-9a-f]{32}", "[0-9a-f]{64}");
+public record Founder(Peer peer, int revision, Bytes nonce, Bytes programKey, Bytes key) {
 
-    static Founder read(String text, String source) {
-        SignedLine line = SignedLine.read(text, source, SignedLine.FOUNDER, FIELDS);
+    public static Founder read(String text, String source) {
+        SignedLine line = SignedLine.read(text, source, LineKind.FOUNDER);
         List<String> fields = line.fields();
         return new Founder(
                 parsePeer(fields.get(0)),

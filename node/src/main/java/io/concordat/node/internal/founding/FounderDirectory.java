@@ -1,7 +1,10 @@
 package io.concordat.node.internal.founding;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Revisions;
+import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
@@ -10,7 +13,9 @@ import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.process.NodeShutdown;
+import io.concordat.remote.internal.forming.LineKind;
 import io.concordat.remote.internal.forming.Peer;
+import io.concordat.remote.internal.forming.SignedLine;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
@@ -18,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Set;
+import java.util.stream.LongStream;
 
 /**
  * The directory of a founder. Its keys may outlive its data, and the same lines always give the same cluster. So only
@@ -59,9 +65,9 @@ public final class FounderDirectory implements PartyDirectory {
                         Ed25519Key.generate(new SecureRandom()).pem());
             }
             Ed25519Key key = key();
-            Ed25519Key program = PartyFiles.clientKey(home.resolve(ClientFile.NAME), false);
+            Ed25519Key program = PartyFiles.clientKey(home.resolve(ClientFile.NAME));
             Founder self = new Founder(peer, Revisions.NEWEST, nonce, program.publicKey(), key.publicKey());
-            String line = SignedLine.write(SignedLine.FOUNDER, self.fields(), key);
+            String line = SignedLine.write(LineKind.FOUNDER, self.fields(), key);
             DurableFiles.replace(home.resolve(LINE), line + "\n");
             return line;
         } finally {
@@ -98,6 +104,47 @@ public final class FounderDirectory implements PartyDirectory {
         return DataDirectory.wouldRedeem(data, terms.founders().get(node - 1).nonce(), first.id(), node);
     }
 
+    /** Whether {@link #prepare} has written it. */
+    public boolean isPrepared() {
+        return has(LINE);
+    }
+
+    /** Finishes the directory of a learner that a running cluster has added by its line. */
+    public ClusterMember join(ClusterFile first, EpochHistory history, Settings own) throws IOException {
+        Bytes key = key().publicKey();
+        ClusterMember self = history.roster().members().stream()
+                .filter(member -> member.key().equals(key))
+                .findFirst()
+                .orElseThrow(() -> new ConfigRefused(
+                        ErrorCode.WRONG_IDENTITY,
+                        "no member has the key of " + home,
+                        "`concordat member add --line` with " + home.resolve(LINE) + ", by enough administrators"));
+        if (has(NodeFile.NAME)
+                && ClusterFile.read(home.resolve(ClusterFile.NAME)).id().equals(first.id())) {
+            return self;
+        }
+        // The cluster does not store the nonce of a later member, so a new nonce could make old keys look unused.
+        if (has(NodeFile.NAME)
+                || LongStream.rangeClosed(0, history.epoch())
+                        .anyMatch(epoch ->
+                                history.roster(epoch).voter(self.node()).isPresent())) {
+            throw ConfigRefused.usage(
+                    "the keys in " + home + " may have voted already; nothing was touched",
+                    "a newly prepared directory, and `concordat member replace --line`");
+        }
+        AutoCloseable lock = DataDirectory.reserve(data);
+        try {
+            DataDirectory.redeem(data, published().nonce(), first.id(), self.node());
+            new NewHome(home, first)
+                    .epochs(history)
+                    .nodeFile(new NodeFile(self.node(), own).write())
+                    .write();
+            return self;
+        } finally {
+            NodeShutdown.closeEach(lock);
+        }
+    }
+
     private int numberIn(FoundingTerms terms) throws IOException {
         if (!has(NodeFile.KEY_FILE)) {
             throw ConfigRefused.usage(
@@ -129,7 +176,7 @@ public final class FounderDirectory implements PartyDirectory {
     }
 
     private String line() throws IOException {
-        return Files.readString(home.resolve(LINE)).strip();
+        return SignedLine.read(home.resolve(LINE), LineKind.FOUNDER).text();
     }
 
     private Ed25519Key key() throws IOException {

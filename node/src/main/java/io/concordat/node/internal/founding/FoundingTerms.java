@@ -2,6 +2,7 @@ package io.concordat.node.internal.founding;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.change.EnrolledClient;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
@@ -17,9 +18,11 @@ import io.concordat.files.HostAddress;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.directory.InitialLimits;
 import io.concordat.node.internal.directory.InitialSettings;
+import io.concordat.remote.ClientLines;
 import io.concordat.remote.Protocols;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -37,17 +40,21 @@ import java.util.stream.Stream;
  * with {@link ConfigRefused}.
  */
 public final class FoundingTerms {
+    private static final String SOLE_ADMINISTRATOR = "admin";
     private static final String HEAP = "jvm.heap";
     private static final int MOST_FOUNDERS = 63;
 
     private final List<Founder> founders;
-    private final Bytes administrator;
+    private final SortedMap<Bytes, String> administrators;
     private final String protocol;
     private final SortedMap<String, String> agreed = new TreeMap<>();
     private final SortedMap<String, String> own = new TreeMap<>();
 
     public FoundingTerms(
-            String protocol, Collection<String> lines, String administrator, Map<String, String> settings) {
+            String protocol,
+            Collection<String> lines,
+            Collection<String> administrators,
+            Map<String, String> settings) {
         if (lines.isEmpty() || lines.size() > MOST_FOUNDERS) {
             throw ConfigRefused.usage("a cluster of " + lines.size() + " founders", "1 to " + MOST_FOUNDERS);
         }
@@ -57,9 +64,7 @@ public final class FoundingTerms {
                 .mapToObj(i -> Founder.read(given.get(i), "text " + (i + 1) + " in the list of founders"))
                 .sorted(Comparator.comparing(Founder::name))
                 .toList();
-        this.administrator = SignedLine.read(
-                        administrator, "the administrator's text", SignedLine.ADMINISTRATOR, List.of())
-                .key();
+        this.administrators = named(administrators);
         settings.forEach((name, value) -> {
             ConfigKey key = ConfigKeys.named(name.strip());
             (key.scope() == ConfigKey.Scope.NODE ? own : agreed).put(key.name(), key.portable(value.strip()));
@@ -74,12 +79,32 @@ public final class FoundingTerms {
         agreed.remove("protocol");
     }
 
+    private static SortedMap<Bytes, String> named(Collection<String> lines) {
+        if (lines.isEmpty() || lines.size() > MOST_FOUNDERS) {
+            throw ConfigRefused.usage("a cluster with " + lines.size() + " administrators", "1 to " + MOST_FOUNDERS);
+        }
+        SortedMap<Bytes, String> names = new TreeMap<>();
+        for (String line : lines) {
+            EnrolledClient read = ClientLines.administrator(line);
+            String otherwise = lines.size() == 1
+                    ? SOLE_ADMINISTRATOR
+                    : "admin-" + read.key().toHex().substring(0, 8);
+            String name = read.name().isEmpty() ? otherwise : read.name();
+            if (names.containsValue(name) || names.put(read.key(), name) != null) {
+                throw ConfigRefused.usage(
+                        "two administrators have the name or the key of " + name,
+                        "each administrator once, with a name and a directory of its own");
+            }
+        }
+        return Collections.unmodifiableSortedMap(names);
+    }
+
     private static String sorted(String list) {
         return Stream.of(list.split("\\s*,\\s*")).sorted().collect(Collectors.joining(","));
     }
 
     private void checkFounders() {
-        Map<Bytes, String> owners = new HashMap<>(Map.of(administrator, "the administrator"));
+        Map<Bytes, String> owners = new HashMap<>(administrators);
         for (int i = 0; i < founders.size(); i++) {
             Founder founder = founders.get(i);
             for (Bytes value : List.of(founder.key(), founder.programKey(), founder.nonce())) {
@@ -113,7 +138,9 @@ public final class FoundingTerms {
 
     /** It contains no default, so that every release computes the same. */
     public Hash fingerprint() {
-        List<String> terms = new ArrayList<>(List.of("concordat/founding/1", protocol, administrator.toHex()));
+        List<String> terms = new ArrayList<>(List.of("concordat/founding/1", protocol));
+        administrators.forEach(
+                (key, name) -> terms.add(key.toHex() + (name.equals(SOLE_ADMINISTRATOR) ? "" : " " + name)));
         founders.forEach(founder -> terms.add(
                 String.join(" ", founder.fields()) + " " + founder.key().toHex()));
         agreed.forEach((key, value) -> terms.add(key + "=" + value));
@@ -136,7 +163,7 @@ public final class FoundingTerms {
     /** The first configuration. The defaults and limits of a build fit only its newest revision. */
     public ClusterFile first() {
         List<NodeEntry> nodes = new ArrayList<>();
-        SortedMap<Bytes, String> names = new TreeMap<>(Map.of(administrator, "admin"));
+        SortedMap<Bytes, String> names = new TreeMap<>(administrators);
         for (Founder founder : founders) {
             if (founder.revision() != Revisions.NEWEST) {
                 throw new ConfigRefused(
@@ -159,7 +186,7 @@ public final class FoundingTerms {
                         protocol,
                         nodes,
                         programs,
-                        List.of(administrator),
+                        List.copyOf(administrators.keySet()),
                         initial.groups(),
                         initial.agreed())
                 .withNames(names)
@@ -179,8 +206,9 @@ public final class FoundingTerms {
         return founders;
     }
 
-    Bytes administrator() {
-        return administrator;
+    /** Their names, by their keys. */
+    public SortedMap<Bytes, String> administrators() {
+        return administrators;
     }
 
     /** For this founder's {@code node.toml}. */

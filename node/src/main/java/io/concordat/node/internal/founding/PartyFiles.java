@@ -34,9 +34,9 @@ final class PartyFiles {
     }
 
     /** Generates and stores the key at the first call. */
-    static Ed25519Key clientKey(Path file, boolean admin) throws IOException {
+    static Ed25519Key clientKey(Path file) throws IOException {
         if (Files.notExists(file)) {
-            DurableFiles.replaceSecret(file, new ClientFile(Ed25519Key.generate(new SecureRandom()), admin).write());
+            DurableFiles.replaceSecret(file, new ClientFile(Ed25519Key.generate(new SecureRandom()), false).write());
         }
         return ClientFile.read(file).key();
     }
