@@ -42,7 +42,7 @@ public class JobQueue extends TypedStateMachine<JobQueue.Request, JobQueue.Reply
 
     @Override
     public void open(KeyedState state) {
-        waiting = StateMap.sorted(state, "waiting", KeyCodec.LONG, RecordCodec.of(Job.class));
+        waiting = StateMap.sorted(state, "waiting", KeyCodec.LONG, RecordCodec.of(Job.class).asOf(version()));
         counts = new StateMap<>(state, "counts", RecordCodec.of(Long.class));
     }
 

@@ -30,7 +30,7 @@ final class CheckedCodec<T> {
 
     @Nullable
     T decode(Bytes bytes) throws MalformedException {
-        T value = decodeStored(bytes);
+        T value = bytes.equals(codec.nullBytes()) ? null : codec.decode(bytes);
         if (value == null && !bytes.equals(encodedNull())) {
             throw new MalformedException(this + " returned null from decode");
         }
@@ -40,7 +40,7 @@ final class CheckedCodec<T> {
     /** Null is passed on, because logged commands that have read it must keep their results. */
     @Nullable
     T decodeStored(Bytes bytes) throws MalformedException {
-        return bytes.equals(codec.nullBytes()) ? null : codec.decode(bytes);
+        return bytes.equals(codec.nullBytes()) ? null : codec.decodeReportingSkips(bytes, SkipWarning.STORED);
     }
 
     @SuppressWarnings("NullAway") // Only a call shows whether the codec accepts null.

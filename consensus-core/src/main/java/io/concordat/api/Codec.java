@@ -2,6 +2,8 @@ package io.concordat.api;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import java.util.Collections;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,29 @@ public interface Codec<T> {
      */
     default Codec<T> asOf(String version) {
         return this;
+    }
+
+    /**
+     * As {@link #decode}, and reports what the bytes have but the value lacks, so that members can warn of the loss. By
+     * default nothing is reported.
+     */
+    default T decodeReportingSkips(Bytes bytes, Skips skips) throws MalformedException {
+        return decode(bytes);
+    }
+
+    /**
+     * The type of each part that this codec writes, such as {@code long} for {@code Account.cents}. Tests and warnings
+     * compare it between versions. By default it is empty, and nothing is compared.
+     */
+    default SortedMap<String, String> describeFormat() {
+        return Collections.emptySortedMap();
+    }
+
+    /** Receives the components that a codec skips while it decodes. */
+    @FunctionalInterface
+    interface Skips {
+        /** {@code blank}: whether the value is 0 or false, which is written even for an unused component. */
+        void skipped(Class<?> owner, String component, boolean blank);
     }
 
     /** The codecs of a group. */

@@ -3,6 +3,7 @@ package io.concordat.api;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.runtime.internal.ReadableState;
+import io.concordat.runtime.internal.WatchedState;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * the thread that calls the machine.
  *
  * <pre>{@code
- * SortedStateMap<Long, Order> orders = StateMap.sorted(state, "orders", KeyCodec.LONG, RecordCodec.of(Order.class));
+ * SortedStateMap<Long, Order> orders =
+ *         StateMap.sorted(state, "orders", KeyCodec.LONG, RecordCodec.of(Order.class).asOf(version()));
  * orders.entries(KeyRange.all().after(orders.key(lastSeen)).limit(100));
  * }</pre>
  */
@@ -32,6 +34,9 @@ public final class SortedStateMap<K, V> {
         this.values = new CheckedCodec<>(values, "the map '" + name + "'");
         if (prefix.isEmpty() || prefix.length() > 127) {
             throw new IllegalArgumentException("a map's name has 1 to 127 bytes, not '" + name + "'");
+        }
+        if (this.state instanceof WatchedState watched) {
+            watched.mapOpened(name, values);
         }
         if (this.state instanceof ReadableState inTest) {
             inTest.holdsMap(name, keys::decode, this.values::decodeStored);

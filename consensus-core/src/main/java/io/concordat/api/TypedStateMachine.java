@@ -3,6 +3,7 @@ package io.concordat.api;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.runtime.internal.ListenedCommand;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -80,18 +81,28 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
 
     @Override
     public final Bytes apply(Command command) {
-        return serve(command.bytes(), request -> execute(request, command));
+        boolean[] skipped = {false};
+        Codec.Skips skips = (owner, component, blank) -> {
+            skipped[0] = true;
+            SkipWarning.REQUEST.skipped(owner, component, blank);
+        };
+        return serve(command.bytes(), skips, request -> {
+            if (skipped[0] && command instanceof ListenedCommand listened) {
+                listened.executedAs(() -> codecs().requests().encode(request));
+            }
+            return execute(request, command);
+        });
     }
 
     @Override
     public final Bytes query(Query query) {
-        return serve(query.bytes(), request -> answer(request, query));
+        return serve(query.bytes(), SkipWarning.REQUEST, request -> answer(request, query));
     }
 
-    private Bytes serve(Bytes bytes, Function<Q, R> machine) {
+    private Bytes serve(Bytes bytes, Codec.Skips skips, Function<Q, R> machine) {
         Q request;
         try {
-            request = codecs().requests().decode(bytes);
+            request = codecs().requests().decodeReportingSkips(bytes, skips);
         } catch (MalformedException e) {
             return malformed(e);
         }

@@ -38,6 +38,8 @@ import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.remote.Protocols;
 import io.concordat.runtime.ThreadRuntime;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -310,6 +312,18 @@ public final class TestCluster implements AutoCloseable {
     /** What the group's state machines have thrown, in timers too: once for each member, the newest 1,000. */
     public List<Throwable> exceptions(String group) {
         return diagnosis(group).exceptions();
+    }
+
+    /**
+     * Checks that the versions of the group's machine that have run here can follow their earlier releases. It covers
+     * the typed maps that {@code open} creates, and the codec that was passed to {@code group(name, codec)}.
+     *
+     * @param formats a text file that belongs under version control. It gets the formats of each new version
+     * @throws AssertionError if a version's records differ from the file, a map's codec lacks {@code asOf}, or a
+     *     version does not read a component that the one before has stored
+     */
+    public void assertCompatibleRecords(String group, Path formats) throws IOException {
+        diagnosis(group).assertCompatibleRecords(formats);
     }
 
     private GroupDiagnosis diagnosis(String group) {

@@ -15,9 +15,11 @@ import org.jspecify.annotations.Nullable;
 /** Reads a component that a version lacks: its bytes are skipped, and the record is built as if they were missing. */
 final class LaterComponent extends JsonDeserializer<@Nullable Object> {
     private final JavaType type;
+    private final RecordComponent component;
 
-    private LaterComponent(JavaType type) {
+    private LaterComponent(JavaType type, RecordComponent component) {
         this.type = type;
+        this.component = component;
     }
 
     /** Null unless {@code annotated} is the constructor's parameter for a component that {@code version} lacks. */
@@ -29,12 +31,13 @@ final class LaterComponent extends JsonDeserializer<@Nullable Object> {
         RecordComponent[] components = parameter.getDeclaringClass().getRecordComponents();
         return parameter.getOwner().getParameterCount() == components.length
                         && version.lacks(components[parameter.getIndex()])
-                ? new LaterComponent(parameter.getType())
+                ? new LaterComponent(parameter.getType(), components[parameter.getIndex()])
                 : null;
     }
 
     @Override
     public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+        SkippedComponents.report(context, parser, component.getDeclaringRecord(), component.getName());
         parser.skipChildren();
         return getNullValue(context);
     }

@@ -60,6 +60,7 @@ final class Mappers {
                 })
                 .accessorNaming(ComponentsOnly.naming())
                 .addHandler(new FormerSealedTypes())
+                .addHandler(new SkippedComponents())
                 .addModule(new SimpleModule("components").setSerializerModifier(new ComponentsOnly(form, version)))
                 .addModule(new SimpleModule("versions").setDeserializerModifier(new LaterValues(version)))
                 .addModule(new ScalarTypes())

@@ -11,6 +11,7 @@ import io.concordat.runtime.internal.OldRevisionCall;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ public final class RecordCodec<T> implements Codec<T> {
     private final Class<T> type;
     private final ValueReader<T> reader;
     private final QuickCodec quick;
+    private final FormatDescription format;
     private final Map<Form, ObjectWriter> writers = new ConcurrentHashMap<>();
     private final MachineVersion version;
     private final Map<String, RecordCodec<T>> byVersion = new ConcurrentHashMap<>();
@@ -55,6 +57,7 @@ public final class RecordCodec<T> implements Codec<T> {
         }
         this.version = version;
         this.type = type;
+        this.format = new FormatDescription(type, mapper, version);
         this.quick = new QuickCodec(new Shapes(version).of(type));
         this.reader = new ValueReader<>(type, version, mapper);
         writers.put(Form.PLAIN, mapper.writerFor(type));
@@ -127,7 +130,7 @@ public final class RecordCodec<T> implements Codec<T> {
             ObjectWriter writer = writers.computeIfAbsent(
                     form, f -> Mappers.create(type, f, version).writerFor(type));
             Bytes bytes = CanonicalGenerator.encode(writer, value);
-            difference = new ValueComparison().compare(value, reader.read(bytes, old));
+            difference = new ValueComparison().compare(value, reader.read(bytes, old, null));
             if (difference == null) {
                 return bytes;
             }
@@ -136,17 +139,31 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // Class.cast would refuse the box of a primitive type.
     public T decode(Bytes bytes) throws MalformedException {
+        return read(bytes, null);
+    }
+
+    @Override
+    public T decodeReportingSkips(Bytes bytes, Skips skips) throws MalformedException {
+        return read(bytes, skips);
+    }
+
+    /** The shortcut skips nothing: it leaves such bytes to Jackson. */
+    @SuppressWarnings("unchecked") // Class.cast would refuse the box of a primitive type.
+    private T read(Bytes bytes, @Nullable Skips skips) throws MalformedException {
         Object value = quick.decode(bytes);
-        return value != null ? (T) value : decodeWithJackson(bytes);
+        return value != null ? (T) value : decodeWithJackson(bytes, skips);
     }
 
     T decodeWithJackson(Bytes bytes) throws MalformedException {
+        return decodeWithJackson(bytes, null);
+    }
+
+    private T decodeWithJackson(Bytes bytes, @Nullable Skips skips) throws MalformedException {
         OldRevisionCall old = OldRevisionCall.current();
         @Nullable T value;
         try {
-            value = DeepStack.ifNeeded(() -> Optional.ofNullable(reader.read(bytes, old)))
+            value = DeepStack.ifNeeded(() -> Optional.ofNullable(reader.read(bytes, old, skips)))
                     .orElse(null);
         } catch (IOException | RuntimeException e) {
             // A record may refuse values in its constructor.
@@ -161,6 +178,11 @@ public final class RecordCodec<T> implements Codec<T> {
     @Override
     public Bytes nullBytes() {
         return CBOR_NULL;
+    }
+
+    @Override
+    public SortedMap<String, String> describeFormat() {
+        return format.parts();
     }
 
     private String explain(Exception e) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import io.concordat.api.Codec;
 import io.concordat.bytes.Bytes;
 import io.concordat.records.internal.cbor.IrregularInput;
 import io.concordat.records.internal.cbor.RegularCbor;
@@ -28,11 +29,13 @@ final class ValueReader<T> {
     }
 
     @Nullable
-    T read(Bytes bytes, @Nullable OldRevisionCall old) throws IOException {
+    T read(Bytes bytes, @Nullable OldRevisionCall old, Codec.@Nullable Skips skips) throws IOException {
         try {
             RegularCbor.check(bytes, InputLimits::checkDepth);
             ObjectReader reader = old == null ? regular : regular.withAttribute(OldRevisionCall.class, old);
-            return read(reader, factory -> parser(factory, bytes));
+            return read(
+                    skips == null ? reader : reader.withAttribute(Codec.Skips.class, skips),
+                    factory -> parser(factory, bytes));
         } catch (IOException | RuntimeException refusal) {
             if (old == null) {
                 throw refusal;

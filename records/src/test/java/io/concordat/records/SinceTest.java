@@ -19,6 +19,7 @@ import io.concordat.bytes.MalformedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** During a rolling restart, version 1 runs in the old program and in the new one. Both must give the same bytes. */
@@ -108,6 +109,28 @@ class SinceTest {
         assertThat(ask(shared, CHAINED)).isEqualTo(ask(old, CHAINED));
         assertThat(OF_VERSION_2.stream().filter(request -> ask(shared, request).length() > 1))
                 .hasSize(3);
+    }
+
+    @Test
+    void versionOneHasTheFormatOfTheOldProgram() {
+        assertThat(CODEC.asOf("1").describeFormat())
+                .isEqualTo(RecordCodec.of(OldProgram.Request.class).describeFormat())
+                .containsEntry("Several.weights", "Map<Kind, Integer>")
+                .containsEntry("Kind.PRINT", "constant 1");
+        assertThat(CODEC.asOf("2").describeFormat())
+                .containsKeys("Add.priority", "Request.Purge", "Kind.FAX")
+                .doesNotContainKey("Add.then");
+    }
+
+    @Test
+    void versionOneReportsTheSameSkipsAsTheOldProgram() throws MalformedException {
+        Bytes bytes = CODEC.encode(new Several(List.of(CHAINED), Map.of()));
+        for (Codec<?> codec : List.of(CODEC.asOf("1"), RecordCodec.of(OldProgram.Request.class))) {
+            Map<String, Boolean> skipped = new TreeMap<>();
+            codec.decodeReportingSkips(
+                    bytes, (owner, name, blank) -> skipped.put(owner.getSimpleName() + "." + name, blank));
+            assertThat(skipped).isEqualTo(Map.of("Add.priority", true, "Add.queue", false, "Add.then", false));
+        }
     }
 
     @Test

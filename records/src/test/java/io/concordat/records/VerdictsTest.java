@@ -52,7 +52,8 @@ class VerdictsTest {
 
     private static <T> String verdict(RecordCodec<T> codec, Bytes bytes) {
         try {
-            return codec.encode(codec.decode(bytes)).toHex();
+            return codec.encode(codec.decodeReportingSkips(bytes, (owner, name, blank) -> {}))
+                    .toHex();
         } catch (MalformedException e) {
             return "refused";
         } catch (IllegalArgumentException e) {

@@ -12,6 +12,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochMembers;
+import io.concordat.runtime.internal.WatchedState;
 import io.concordat.services.internal.UnknownService;
 import io.concordat.services.internal.legacy.FirstRevisionWording;
 import java.io.DataInputStream;
@@ -110,7 +111,7 @@ public final class Services implements StateMachine {
 
     @Override
     public void open(KeyedState state) {
-        mounted.forEach((prefix, machine) -> machine.open(state.scoped(prefix)));
+        mounted.forEach((prefix, machine) -> machine.open(WatchedState.of(machine, state.scoped(prefix))));
     }
 
     /** The services by name, each with its version. */

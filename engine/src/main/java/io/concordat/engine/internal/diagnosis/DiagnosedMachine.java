@@ -11,11 +11,14 @@ import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Call;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Write;
+import io.concordat.engine.internal.execution.MapFormat;
 import io.concordat.engine.internal.execution.SkipsTime;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -30,6 +33,7 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
     private final Consumer<FailedCall> failures;
     private final SkipsTime time;
     private final SortedMap<Bytes, Write> writes = new TreeMap<>();
+    private @Nullable RecordFormats formats;
     private @Nullable Bytes lastCommand;
     private long clusterNanos = -1;
     /** Calls of expire at {@link #clusterNanos}. Batches may share a time, so on a restored state this is unknown. */
@@ -53,6 +57,11 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
         this.time = time;
     }
 
+    public DiagnosedMachine reportingFormatsTo(RecordFormats ofGroup) {
+        formats = ofGroup;
+        return this;
+    }
+
     @Override
     public long skippedNanos(long index) {
         return time.skippedNanos(index);
@@ -63,7 +72,14 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
         clusterNanos = -1;
         timersKnown = false;
         Call call = comparison.opensFirst(member) ? new Call("open() at index", 0, Bytes.EMPTY, 0) : null;
-        run("open", call, () -> machine.open(new RecordingState(state, Bytes.EMPTY, writes)));
+        Set<MapFormat> maps = new LinkedHashSet<>();
+        KeyedState recording =
+                new RecordingState(state, Bytes.EMPTY, writes, (name, values) -> MapFormat.of(machine, name, values)
+                        .ifPresent(maps::add));
+        run("open", call, () -> machine.open(recording));
+        if (formats != null) {
+            formats.opened(version(), maps);
+        }
     }
 
     @Override

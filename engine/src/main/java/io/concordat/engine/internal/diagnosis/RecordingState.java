@@ -1,25 +1,44 @@
 package io.concordat.engine.internal.diagnosis;
 
+import io.concordat.api.Codec;
 import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
+import io.concordat.api.StateMachine;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Write;
 import io.concordat.runtime.internal.ReadableState;
+import io.concordat.runtime.internal.WatchedState;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Keyed state that notes its writes, by their keys from the root of the machine's state. */
-final class RecordingState implements KeyedState, ReadableState {
+final class RecordingState implements KeyedState, ReadableState, WatchedState {
     private final KeyedState state;
     private final Bytes scope;
     private final Map<Bytes, Write> writes;
+    private final BiConsumer<String, Codec<?>> maps;
     private @Nullable TypedMap map;
 
-    RecordingState(KeyedState state, Bytes scope, Map<Bytes, Write> writes) {
+    RecordingState(KeyedState state, Bytes scope, Map<Bytes, Write> writes, BiConsumer<String, Codec<?>> maps) {
         this.state = state;
         this.scope = scope;
         this.writes = writes;
+        this.maps = maps;
+    }
+
+    @Override
+    public void mapOpened(String name, Codec<?> values) {
+        maps.accept(name, values);
+        if (state instanceof WatchedState watched) {
+            watched.mapOpened(name, values);
+        }
+    }
+
+    @Override
+    public KeyedState ownedBy(StateMachine service) {
+        return new RecordingState(WatchedState.of(service, state), scope, writes, maps);
     }
 
     @Override
@@ -51,7 +70,7 @@ final class RecordingState implements KeyedState, ReadableState {
 
     @Override
     public KeyedState scoped(Bytes prefix) {
-        return new RecordingState(state.scoped(prefix), Bytes.concat(scope, prefix), writes);
+        return new RecordingState(state.scoped(prefix), Bytes.concat(scope, prefix), writes, maps);
     }
 
     @Override

@@ -8,18 +8,24 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.ClientNames;
 import io.concordat.change.internal.EpochMembers;
 import io.concordat.change.internal.EpochStart;
+import io.concordat.runtime.internal.ListenedCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * What the state machine sees of the command that is executed; one object per group, reused for every command.
  * Events are held until the call has succeeded.
  */
-final class CurrentCommand implements Command, EpochMembers {
+final class CurrentCommand implements Command, EpochMembers, ListenedCommand {
     private static final int WAIVER_REVISION = 4;
+    /** Listeners compare the bytes of several members, and those of earlier releases send a command as it arrived. */
+    private static final int AS_EXECUTED_REVISION = 7;
+    /** Encoding writes out every default, so a crafted command may grow a hundredfold. */
+    private static final int MOST_BYTES_ENCODED_AGAIN = 256 << 10;
 
     private final MachineCalls calls;
     private final int revision;
@@ -34,6 +40,7 @@ final class CurrentCommand implements Command, EpochMembers {
     private long index;
     private Bytes session = Bytes.EMPTY;
     private Bytes bytes = Bytes.EMPTY;
+    private Bytes executed = Bytes.EMPTY;
     private long number;
     private boolean waived;
     /** The session of the last command in this batch. Its bundle renews it. */
@@ -85,8 +92,26 @@ final class CurrentCommand implements Command, EpochMembers {
         session = ofSession;
         renewed = ofSession;
         number = commandNumber;
+        executed = commandBytes;
         bytes = commandBytes;
         waived = false;
+    }
+
+    @Override
+    public void executedAs(Supplier<Bytes> encoded) {
+        if (revision() >= AS_EXECUTED_REVISION && bytes.length() <= MOST_BYTES_ENCODED_AGAIN) {
+            try {
+                executed = Objects.requireNonNull(encoded.get());
+            } catch (RuntimeException e) {
+                // What only listeners need must not change the result.
+                calls.warn("A command cannot be encoded as it was executed, so listeners get it as it was sent.");
+            }
+        }
+    }
+
+    /** The command for listeners. */
+    Bytes executed() {
+        return executed;
     }
 
     @Override

@@ -1,9 +1,12 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.api.Codec;
 import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
+import io.concordat.api.StateMachine;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.WatchedState;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +15,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param takesWrite asked before each write: false to skip it. It throws to refuse the write
  */
-record GuardedState(KeyedState state, BooleanSupplier takesWrite) implements KeyedState {
+record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls calls, StateMachine owner)
+        implements KeyedState, WatchedState {
+    @Override
+    public void mapOpened(String name, Codec<?> values) {
+        MapFormat.of(owner, name, values).flatMap(MapFormat::mistake).ifPresent(calls::warn);
+    }
+
+    @Override
+    public KeyedState ownedBy(StateMachine service) {
+        return new GuardedState(state, takesWrite, calls, service);
+    }
+
     @Override
     public @Nullable Bytes get(Bytes key) {
         return state.get(key);
@@ -55,6 +69,6 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite) implements Key
 
     @Override
     public KeyedState scoped(Bytes prefix) {
-        return new GuardedState(state.scoped(prefix), takesWrite);
+        return new GuardedState(state.scoped(prefix), takesWrite, calls, owner);
     }
 }

@@ -85,7 +85,7 @@ final class MachineOpener {
     private void call(StateMachine machine, FrozenState before) {
         try {
             calls.writing("open", () -> {
-                machine.open(new GuardedState(state.scoped(SCOPE), this::takesWrite));
+                machine.open(new GuardedState(state.scoped(SCOPE), this::takesWrite, calls, machine));
                 return true;
             });
         } catch (MachineFailure e) {

@@ -284,7 +284,7 @@ public final class UserMachine {
                 tryDeadline();
             }
             quota.charge(client, growth);
-            changes.add(command, reply);
+            changes.add(moment.executed(), reply);
             deliver();
             return reply;
         } catch (MachineFailure e) {

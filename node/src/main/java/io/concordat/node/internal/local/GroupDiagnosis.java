@@ -8,9 +8,14 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
 import io.concordat.engine.internal.diagnosis.FailedCall;
 import io.concordat.engine.internal.diagnosis.Printable;
+import io.concordat.engine.internal.diagnosis.RecordFormats;
 import io.concordat.engine.internal.diagnosis.WriteComparison;
 import io.concordat.node.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -30,6 +35,7 @@ public final class GroupDiagnosis {
 
     private final WriteComparison writes = new WriteComparison(this::requestText, this::decodeReply);
     private final Deque<FailedCall> failures = new ArrayDeque<>();
+    private final RecordFormats formats = new RecordFormats();
     private final String name;
     private volatile Codec.@Nullable Pair<?, ?> codec;
 
@@ -64,7 +70,16 @@ public final class GroupDiagnosis {
         if (!beginsEmpty) {
             writes.skipFirstOpen(member);
         }
-        return () -> new DiagnosedMachine(machines.get(), member, writes, this::failed, time);
+        return () ->
+                new DiagnosedMachine(machines.get(), member, writes, this::failed, time).reportingFormatsTo(formats);
+    }
+
+    /** As {@link TestCluster#assertCompatibleRecords}. */
+    public void assertCompatibleRecords(Path file) throws IOException {
+        List<String> lines = new ArrayList<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
+        if (lines.addAll(formats.compare(lines, codec))) {
+            Files.write(file, lines);
+        }
     }
 
     private synchronized void failed(FailedCall call) {

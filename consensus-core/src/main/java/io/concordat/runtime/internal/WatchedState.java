@@ -1,0 +1,17 @@
+package io.concordat.runtime.internal;
+
+import io.concordat.api.Codec;
+import io.concordat.api.KeyedState;
+import io.concordat.api.StateMachine;
+
+/** Keyed state whose host checks the codecs of its typed maps against the version of their machine. */
+public interface WatchedState {
+    void mapOpened(String name, Codec<?> values);
+
+    /** This state for a mounted service, which has a version of its own. */
+    KeyedState ownedBy(StateMachine service);
+
+    static KeyedState of(StateMachine service, KeyedState state) {
+        return state instanceof WatchedState watched ? watched.ownedBy(service) : state;
+    }
+}

@@ -1,0 +1,110 @@
+package io.concordat.records;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
+import java.lang.reflect.Field;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Lists the components, cases and constants of a type in one version, by their names in the bytes. Thread-safe. */
+final class FormatDescription {
+    private final Class<?> root;
+    private final ObjectMapper mapper;
+    private final MachineVersion version;
+    private final Set<Class<?>> seen = new HashSet<>();
+    private final SortedMap<String, String> parts = new TreeMap<>();
+
+    FormatDescription(Class<?> root, ObjectMapper mapper, MachineVersion version) {
+        this.root = root;
+        this.mapper = mapper;
+        this.version = version;
+    }
+
+    synchronized SortedMap<String, String> parts() {
+        if (parts.isEmpty()) {
+            parts.put("(value)", visit(mapper.constructType(root)));
+        }
+        return Collections.unmodifiableSortedMap(parts);
+    }
+
+    /** Returns the name of the type. */
+    private String visit(JavaType type) {
+        if (type.isArrayType()) {
+            return visit(type.getContentType()) + "[]";
+        }
+        Class<?> raw = type.getRawClass();
+        if (!Classes.inJdk(raw) && seen.add(raw)) {
+            addConstants(raw);
+            addCases(raw);
+            addComponents(raw);
+            addFormerNames(raw);
+        }
+        List<JavaType> arguments = type.getBindings().getTypeParameters();
+        // A type such as T extends Comparable<T> contains itself.
+        return arguments.isEmpty() || type instanceof ResolvedRecursiveType
+                ? raw.getSimpleName()
+                : arguments.stream().map(this::visit).collect(Collectors.joining(", ", raw.getSimpleName() + "<", ">"));
+    }
+
+    /** With their positions, because sets and maps are written in that order. */
+    private void addConstants(Class<?> type) {
+        int position = 0;
+        for (Object each : type.isEnum() ? type.getEnumConstants() : new Object[0]) {
+            if (each instanceof Enum<?> constant && !version.lacksConstant(constant)) {
+                add(type, constant.name(), "constant " + position++);
+            }
+        }
+    }
+
+    private void addCases(Class<?> type) {
+        SerializationConfig config = mapper.getSerializationConfig();
+        List<NamedType> cases = config.getAnnotationIntrospector()
+                .findSubtypes(config.introspectClassAnnotations(type).getClassInfo());
+        for (NamedType each : cases == null ? List.<NamedType>of() : cases) {
+            if (!version.lacks(each.getType())) {
+                String name = visit(mapper.constructType(each.getType()));
+                add(type, each.hasName() ? each.getName() : name, "case");
+            }
+        }
+    }
+
+    private void addComponents(Class<?> type) {
+        try {
+            mapper.getSerializerProviderInstance()
+                    .findValueSerializer(type, null)
+                    .properties()
+                    .forEachRemaining(each -> add(type, each.getName(), visit(each.getType())));
+        } catch (JsonMappingException e) {
+            // The component that has this type brings its own serializer.
+            add(type, "(content)", "unknown");
+        }
+    }
+
+    private void addFormerNames(Class<?> type) {
+        JsonIgnoreProperties ignored = type.getAnnotation(JsonIgnoreProperties.class);
+        if (ignored != null) {
+            List.of(ignored.value()).forEach(name -> add(type, name, "ignored"));
+        }
+        for (Field field : type.getDeclaredFields()) {
+            JsonAlias alias = field.getAnnotation(JsonAlias.class);
+            if (alias != null && !version.lacks(field)) {
+                List.of(alias.value()).forEach(name -> add(type, name, "alias"));
+            }
+        }
+    }
+
+    private void add(Class<?> owner, String name, String type) {
+        parts.putIfAbsent(owner.getSimpleName() + "." + name, type);
+    }
+}
