@@ -2,6 +2,7 @@ package io.concordat.spring;
 
 import io.concordat.spring.internal.ClientConfiguration;
 import io.concordat.spring.internal.MemberConfiguration;
+import io.concordat.spring.internal.ShutdownOrder;
 import io.concordat.spring.internal.UnusedProperties;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -14,5 +15,5 @@ import org.springframework.context.annotation.Import;
  */
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
-@Import({MemberConfiguration.class, ClientConfiguration.class, UnusedProperties.class})
+@Import({MemberConfiguration.class, ClientConfiguration.class, ShutdownOrder.class, UnusedProperties.class})
 public final class ConcordatAutoConfiguration {}

@@ -41,6 +41,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.ClassUtils;
 
 @Timeout(90)
@@ -87,6 +88,25 @@ class StarterTest {
                 .withUserConfiguration(LeadersJob.class)
                 .run(context -> runs.await());
         assertThat(events).containsExactly("task ended", "repository closed");
+    }
+
+    @Test
+    void aSchedulerThatKnowsNothingOfConcordatEndsBeforeIt() {
+        List<String> events = new CopyOnWriteArrayList<>();
+        List<Node> nodes = new CopyOnWriteArrayList<>();
+        WITH_MACHINE
+                .withPropertyValues("concordat.member.mode=in-memory")
+                .withBean(ThreadPoolTaskScheduler.class, () -> new ThreadPoolTaskScheduler() {
+                    private static final long serialVersionUID = 1L;
+
+                    @Override
+                    public void destroy() {
+                        super.destroy();
+                        events.add("the last task got " + Sum.add(nodes.get(0), "sum", 1));
+                    }
+                })
+                .run(context -> nodes.add(context.getBean(Node.class)));
+        assertThat(events).containsExactly("the last task got 1");
     }
 
     @Test
