@@ -89,6 +89,23 @@ class StaleClientFilesTest {
                 client.group("acme").listen(0, indexesTo(heard));
                 assertThat(heard.poll(60, SECONDS)).as("a change, and no gap").isPositive();
             }
+            callAnotherTenantFirst(cluster);
+        }
+    }
+
+    /** That tenant has skipped the epochs in which the name was used again. */
+    private void callAnotherTenantFirst(PortCluster cluster) throws Exception {
+        Path old = Files.createDirectory(home.resolve("old"));
+        for (String file : List.of("client.toml", "cluster.toml", "epochs")) {
+            Files.copy(home.resolve("c").resolve(file), old.resolve(file));
+        }
+        cluster.admin.removeGroups(List.of("acme"));
+        cluster.awaitEpoch(cluster.admin.createGroups("tenant", List.of("acme")).epoch());
+        try (ConcordatClient client = ConcordatClient.connect(
+                old.resolve("client.toml"), old.resolve("cluster.toml"), Duration.ofSeconds(60))) {
+            Group kept = client.group("acme");
+            client.group("globex").query(Bytes.EMPTY).get().orThrow();
+            assertThat(count(kept)).isEqualTo(1);
         }
     }
 }

@@ -41,7 +41,9 @@ import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.runtime.internal.CallFuture;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -83,6 +85,8 @@ public final class ClientCore {
 
     /** What {@link #known} had when this client last followed it. */
     private long clusterEpoch;
+    /** The epoch of the cluster that each node has named, until the group has answered. */
+    private final Map<Integer, Long> namedEpochs = new TreeMap<>();
 
     /** In which the group runs. Only its answers count. */
     private long epoch;
@@ -474,6 +478,9 @@ public final class ClientCore {
             if (context.isClosed()) {
                 return;
             }
+            if (!answered) {
+                namedEpochs.put(connection.node(), received.epoch());
+            }
             follower.named(connection.node(), received.epoch());
             if (answer instanceof Answer.OwnStatement) {
                 accepted(connection, answer);
@@ -643,9 +650,22 @@ public final class ClientCore {
     /** The program may now have data of this group, so the client must never move to another one. */
     public void groupAnswered() {
         if (!answered && context.setup.dialer() instanceof DialerByName named) {
-            named.answeredIn(clusterEpoch);
+            named.answeredIn(Math.max(clusterEpoch, vouchedEpoch()));
         }
         answered = true;
+    }
+
+    /** An epoch that a correct node has reached. A group that has skipped it answers before the client knows it. */
+    private long vouchedEpoch() {
+        List<Integer> voters = context.setup.nodes();
+        int witnesses = context.setup.replies().matchingReplies(voters.size());
+        return namedEpochs.entrySet().stream()
+                .filter(each -> witnesses == 1 || voters.contains(each.getKey()))
+                .map(Map.Entry::getValue)
+                .sorted(Comparator.reverseOrder())
+                .skip(witnesses - 1L)
+                .findFirst()
+                .orElse(0L);
     }
 
     /** Returns whether the client has moved to a later group with its name. See {@link DialerByName}. */
