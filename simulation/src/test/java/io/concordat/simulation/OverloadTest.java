@@ -58,6 +58,17 @@ class OverloadTest {
         assertThat(group.term()).isEqualTo(term);
     }
 
+    @ParameterizedTest
+    @CsvSource({"raft", "pbft"})
+    void theFirstCommandsOfASessionDoNotMistakeLoadForALostQuorum(String protocol) {
+        OverloadedGroup group = new OverloadedGroup(protocol, 50_000, 1);
+        group.timeout = Duration.ofMillis(100);
+        group.offer(200);
+        group.pass(3);
+
+        assertThat(group.outcomes).containsKey("BUSY").doesNotContainKey("NO_QUORUM");
+    }
+
     /** These take millions of commands. */
     @Tag("nightly")
     @ParameterizedTest

@@ -617,6 +617,7 @@ public final class SessionCore {
     private void succeeded(GroupConnection from, boolean newest) {
         failures = 0;
         cause.succeeded();
+        pace.succeeded();
         if (router.routing().showsWhoServes(newest)) {
             router.finder.leads(from.node());
         }
@@ -754,7 +755,7 @@ public final class SessionCore {
 
     /** Whether the group works, and requests wait for other work. */
     private boolean isOverloaded() {
-        boolean answers = pace.lastingNanos() > 0 && !inFlight.isEmpty() && !router.rollCall.isSilent();
+        boolean answers = pace.isServed() && !inFlight.isEmpty() && !router.rollCall.isSilent();
         return answers || pace.awaitsTurn() || router.rollCall.findsBacklog();
     }
 

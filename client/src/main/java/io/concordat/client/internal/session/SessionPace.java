@@ -154,6 +154,16 @@ final class SessionPace {
         return served ? lastingNanos : 0;
     }
 
+    /** A request has succeeded. Before the first round trip of commands, only that shows that the group works. */
+    void succeeded() {
+        served |= roundEndedAt == Long.MIN_VALUE;
+    }
+
+    /** False while the group may be down. */
+    boolean isServed() {
+        return served;
+    }
+
     /** What commands wait for from now on is a leader, and not the load. */
     void leaderLost() {
         served = false;
