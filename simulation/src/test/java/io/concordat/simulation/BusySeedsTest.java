@@ -39,13 +39,13 @@ class BusySeedsTest {
 
     /** Seed 8 is mild, and slows the primary down. */
     @Test
-    void aSlowPrimaryKeepsItsViewUnderAFloodOfRequests() {
+    void aSlowPrimaryEndsAtMostItsOwnViewUnderAFloodOfRequests() {
         PBFT.faults("slow-cpu").time(Duration.ofSeconds(6)).seeds(8, 8).run().orThrow();
     }
 
     /** Seed 418 is mild and has four groups. */
     @Test
-    void groupsWithOnePrimaryKeepTheirViewsOnSlowMachines() {
+    void aSlowMachineEndsNoViewOfThePrimariesOnOtherMachines() {
         PBFT.faults("slow-cpu")
                 .time(Duration.ofSeconds(6))
                 .seeds(418, 418)

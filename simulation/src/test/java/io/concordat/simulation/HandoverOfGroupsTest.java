@@ -13,6 +13,7 @@ import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Group 0 decides a change, and all groups finish it without the administrator. */
@@ -21,7 +22,17 @@ class HandoverOfGroupsTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void theOtherGroupFollowsAlthoughEverythingDiesAfterTheDecision(String protocol) {
-        ScriptedChanges script = ScriptedChanges.withGroups(plan(protocol), 2);
+        followAfterAPowerCut(ScriptedChanges.withGroups(plan(protocol), 2));
+    }
+
+    /** A cluster keeps its revision until it is upgraded. */
+    @ParameterizedTest
+    @CsvSource({"raft, 5", "pbft, 5", "pbft, 6"})
+    void theOtherGroupAlsoFollowsInTheRevisionOfAnEarlierRelease(String protocol, int revision) {
+        followAfterAPowerCut(ScriptedChanges.withGroups(plan(protocol), 2, revision));
+    }
+
+    private static void followAfterAPowerCut(ScriptedChanges script) {
         script.atFirst(
                 HandoverStep.SWITCHING,
                 first -> script.cluster.time.after(0, null, Activity.FAULT, () -> {

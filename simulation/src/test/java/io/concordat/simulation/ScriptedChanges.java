@@ -57,8 +57,12 @@ final class ScriptedChanges {
 
     /** In the newest revision, so that what a test shows does not depend on the one that a seed happens to choose. */
     static ScriptedChanges withGroups(SimulationPlan plan, int groups) {
+        return withGroups(plan, groups, Revisions.NEWEST);
+    }
+
+    static ScriptedChanges withGroups(SimulationPlan plan, int groups, int revision) {
         return new ScriptedChanges(
-                plan, cluster -> cluster.changes.groups() == groups && cluster.changes.revision() == Revisions.NEWEST);
+                plan, cluster -> cluster.changes.groups() == groups && cluster.changes.revision() == revision);
     }
 
     static SimulationPlan plan(String protocol, int nodes, Map<String, String> settings) {

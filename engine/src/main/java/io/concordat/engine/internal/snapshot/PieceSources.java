@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The members that a transfer can ask: the least busy first, and one that did not answer in time only when there is no
- * other. Confined to one loop.
+ * other. One that does not have the snapshot is asked again after a pause: it may only withhold it during a dispute.
+ * Confined to one loop.
  */
 final class PieceSources {
     private static final int PER_SOURCE = 2;
+    private static final long ABSENT_PAUSE_NANOS = 1_000_000_000;
 
     private final TreeMap<Integer, Source> left = new TreeMap<>();
     private long answers;
@@ -32,6 +34,14 @@ final class PieceSources {
         private int asked;
         private boolean slow;
         private long lastAnswer;
+        /** Whether its last answer was that it does not have the snapshot. */
+        private boolean absent;
+
+        private long absentAt;
+
+        boolean pauses(long now) {
+            return absent && now - absentAt < ABSENT_PAUSE_NANOS;
+        }
     }
 
     PieceSources(List<Integer> nodes) {
@@ -40,9 +50,10 @@ final class PieceSources {
 
     /** Chooses the member to ask; null when none can be asked now. */
     @Nullable
-    Integer choose() {
-        boolean allSlow = left.values().stream().allMatch(s -> s.slow);
+    Integer choose(long now) {
+        boolean allSlow = left.values().stream().allMatch(s -> s.slow || s.pauses(now));
         return left.entrySet().stream()
+                .filter(e -> !e.getValue().pauses(now))
                 .filter(e -> e.getValue().open < PER_SOURCE && (allSlow || !e.getValue().slow))
                 .min(Map.Entry.comparingByValue(
                         Comparator.comparingInt((Source s) -> s.open).thenComparingInt(s -> s.asked)))
@@ -68,6 +79,7 @@ final class PieceSources {
         source.awaitedSince = source.link.at(now);
         source.lastAnswer = ++answers;
         source.slow = false;
+        source.absent = false;
         return true;
     }
 
@@ -102,7 +114,7 @@ final class PieceSources {
         return overdue;
     }
 
-    /** The member that has answered last comes first, because it runs. */
+    /** The member that has sent the last piece comes first, because it runs. */
     List<Integer> byLastAnswer() {
         return left.entrySet().stream()
                 .sorted(Comparator.comparingLong(each -> -each.getValue().lastAnswer))
@@ -110,13 +122,23 @@ final class PieceSources {
                 .toList();
     }
 
-    /** The member sent wrong content, or does not have the snapshot. */
+    /** The member has {@link #answered} that it does not have the snapshot. */
+    void absent(int node, long now) {
+        Source source = left.get(node);
+        if (source != null) {
+            source.absent = true;
+            source.absentAt = now;
+            source.lastAnswer = 0;
+        }
+    }
+
+    /** The member sent wrong content. */
     void exclude(int node) {
         left.remove(node);
     }
 
     /** Whether no member is left that may have the snapshot. */
     boolean exhausted() {
-        return left.isEmpty();
+        return left.values().stream().allMatch(source -> source.absent);
     }
 }

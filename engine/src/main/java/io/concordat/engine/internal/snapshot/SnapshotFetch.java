@@ -185,8 +185,9 @@ public final class SnapshotFetch {
             check(from, piece);
             return;
         }
-        sources.exclude(from);
+        sources.absent(from, now());
         if (open.remove(number, from)) {
+            sources.settled(from);
             missing.add(number);
         }
         pump();
@@ -281,7 +282,7 @@ public final class SnapshotFetch {
         }
         long now = now();
         while (!missing.isEmpty() && open.size() < WINDOW && now - mayAskAt >= 0) {
-            Integer node = sources.choose();
+            Integer node = sources.exhausted() ? null : sources.choose(now);
             if (node == null) {
                 break;
             }

@@ -24,7 +24,7 @@ public final class TransferQueue {
     static final int MOST_WAITING = 8_192;
 
     /** A peer that still needs the answer has repeated its request by then. */
-    static final long STALE_NANOS = 10_000_000_000L;
+    private static final long STALE_NANOS = 10_000_000_000L;
 
     private static final long RETRY_NANOS = 20_000_000;
 

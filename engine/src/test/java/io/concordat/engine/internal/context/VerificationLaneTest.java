@@ -77,6 +77,38 @@ class VerificationLaneTest {
     }
 
     @Test
+    void votesOfAlternatingGroupsAreABacklogEvenOnASlowMachine() {
+        lane.submit(10, flow, () -> now += 10 * InlineTime.BURST_NANOS);
+        for (int group = 0; group < 20; group++) {
+            now += 300_000;
+            urgent.submit(new SerialExecutor(pool::add), 10, flow, () -> {
+                urgent.settled(10);
+                now += 2_000_000;
+                done.add("vote");
+            });
+        }
+
+        assertThat(done).hasSize(1);
+        runPool();
+        assertThat(done).hasSize(20);
+    }
+
+    @Test
+    void afterALongCheckOnlyTinyFramesAreCheckedInlineForAWhile() {
+        int batch = VerificationLane.TINY_BYTES + 1;
+        lane.submit(batch, flow, () -> now += 2 * VerificationLane.LONG_CHECK_NANOS);
+        now += InlineTime.BURST_NANOS;
+        submit("vote", 10);
+        submit("batch", batch);
+        assertThat(done).containsExactly("vote");
+
+        runPool();
+        now += 1_000_000_000;
+        submit("later batch", batch);
+        assertThat(done).containsExactly("vote", "batch", "later batch");
+    }
+
+    @Test
     void overTheBoundTheSocketIsNotReadUntilHalfIsTaken() {
         submit("a", 60);
         assertThat(flow.paused).isFalse();

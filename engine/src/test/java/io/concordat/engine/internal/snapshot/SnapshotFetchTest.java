@@ -55,6 +55,7 @@ class SnapshotFetchTest {
         private boolean wrongContent;
         private boolean wrongChunks;
         private boolean silent;
+        private long withholdsUntil;
         private long storeDelay;
         private boolean forgedStore;
         private int asked;
@@ -155,6 +156,10 @@ class SnapshotFetchTest {
                 return;
             }
             source.asked++;
+            if (now < source.withholdsUntil) {
+                carry(node, source, new SnapshotMessage.Absent(message.index(), message.manifest(), message.number()));
+                return;
+            }
             servers.computeIfAbsent(
                             node,
                             n -> new SnapshotServer(
@@ -484,6 +489,17 @@ class SnapshotFetchTest {
     void whoDoesNotHaveItSaysSo() {
         sources.put(3, new Source(open(new InMemoryFolder())));
         mustHaveIt(new Attempt(wanted.id(), 3, 2).run());
+    }
+
+    @Test
+    void aMemberThatWithheldTheSnapshotIsAskedAgainWhileTheOtherIsDown() {
+        sources.get(2).withholdsUntil = 5 * SECOND;
+
+        Attempt attempt = new Attempt(wanted.id(), 2, 3).run();
+
+        mustHaveIt(attempt);
+        assertThat(attempt.now).isLessThan(8 * SECOND);
+        assertThat(sources.get(2).asked).isLessThan(wanted.chunks().size() + 7);
     }
 
     @Test

@@ -17,12 +17,4 @@ public record Load(int groups, double largeShare, boolean mild) {
 
     /** Each has one session, in one group. No seed has more groups. */
     public static final int CLIENTS = 8;
-
-    /**
-     * How much slower than the others one machine may become in a mild seed. A PBFT primary keeps a sixteenth of a
-     * core for each group. With less, it pauses for longer than a Byzantine one may, and so must lose its view.
-     */
-    public int mildSlowdown(int cores, boolean primary) {
-        return primary ? Math.min(MILD_SLOWDOWN, 2 * MILD_SLOWDOWN * cores / groups) : MILD_SLOWDOWN;
-    }
 }

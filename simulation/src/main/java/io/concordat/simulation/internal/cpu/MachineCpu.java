@@ -7,15 +7,19 @@ import org.jspecify.annotations.Nullable;
 public final class MachineCpu {
     private static final int COLD_FACTOR = 10;
     private static final long WARM_UP_NANOS = 5_000_000_000L;
+    private static final long BACKLOG_NANOS = 2_000_000_000L;
 
+    private final VirtualTime time;
     private final Cores own;
     private final int cores;
     private Costs costs;
     private @Nullable Cores shared;
     private int slowdown = 1;
+    private long backlogUntil;
     private long untilWarm;
 
     public MachineCpu(VirtualTime time, int cores, Costs costs) {
+        this.time = time;
         this.own = new Cores(time, cores);
         this.cores = cores;
         this.costs = costs;
@@ -43,8 +47,14 @@ public final class MachineCpu {
         return slowdown;
     }
 
+    /** Whether it is slowed down, or was until so recently that its queues may still be full. */
+    public boolean isSlow() {
+        return slowdown > 1 || time.now() < backlogUntil;
+    }
+
     /** All work takes {@code factor} times as long; 1 ends the fault. */
     public void slowDown(int factor) {
+        backlogUntil = slowdown > 1 ? time.now() + BACKLOG_NANOS : backlogUntil;
         slowdown = factor;
     }
 
@@ -61,7 +71,7 @@ public final class MachineCpu {
     /** Ends all faults. */
     public void heal() {
         shared = null;
-        slowdown = 1;
+        slowDown(1);
         untilWarm = 0;
     }
 

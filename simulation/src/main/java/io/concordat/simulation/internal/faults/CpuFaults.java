@@ -2,13 +2,14 @@ package io.concordat.simulation.internal.faults;
 
 import static io.concordat.simulation.internal.faults.FaultContext.MILLI;
 
-import io.concordat.protocol.Protocol.Role;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.cpu.Cores;
 import io.concordat.simulation.internal.cpu.CpuFault;
 import io.concordat.simulation.internal.cpu.Load;
+import io.concordat.simulation.internal.cpu.MachineCpu;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.List;
 
@@ -58,14 +59,23 @@ final class CpuFaults {
     }
 
     private void slowDown(SimulatedNode node) {
-        node.cpu().filter(cpu -> cpu.slowdown() == 1 && !(mild && sharing)).ifPresent(cpu -> {
-            context.count(CpuFault.SLOW_CPU.word(), node);
-            Load load = cluster.plan.load;
-            boolean primary = node.monitor.role() == Role.PRIMARY;
-            int worst = load != null && mild ? load.mildSlowdown(cpu.cores(), primary) : WORST_SLOWDOWN;
-            cpu.slowDown((int) random.between(2, worst));
-            context.later(1_000, 10_000, () -> cpu.slowDown(1));
-        });
+        node.cpu()
+                .filter(cpu -> cpu.slowdown() == 1 && (!mild || staysMild(node)))
+                .ifPresent(cpu -> {
+                    context.count(CpuFault.SLOW_CPU.word(), node);
+                    cpu.slowDown((int) random.between(2, mild ? Load.MILD_SLOWDOWN : WORST_SLOWDOWN));
+                    context.later(1_000, 10_000, () -> cpu.slowDown(1));
+                });
+    }
+
+    /** With more than f slow members, every PBFT quorum waits for one, and even a fast primary may lose its view. */
+    private boolean staysMild(SimulatedNode next) {
+        long slow = cluster.nodes.stream()
+                .filter(node -> node.equals(next)
+                        || node.cpu().filter(MachineCpu::isSlow).isPresent())
+                .count();
+        boolean pbft = cluster.plan.protocol.name().equals("pbft");
+        return !sharing && (!pbft || slow <= FaultModel.BYZANTINE.tolerated(cluster.nodes.size()));
     }
 
     private void share() {

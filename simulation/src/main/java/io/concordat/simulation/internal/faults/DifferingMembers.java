@@ -34,12 +34,7 @@ public final class DifferingMembers {
     /** Within this time a difference is found. After it an operator helps members that cannot decide who is right. */
     private static final long PATIENCE = 15_000 * MILLI;
 
-    /**
-     * Enough for the third member to catch up. The dispute ends after 5 s, and a transfer that began before that asks
-     * the stopped member for 15 s.
-     */
-    private static final long STOPPED = 25_000 * MILLI;
-
+    private static final long STOPPED = 10_000 * MILLI;
     private static final long BOUND = 60_000 * MILLI;
 
     private final FaultContext context;

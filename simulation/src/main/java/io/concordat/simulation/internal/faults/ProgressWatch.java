@@ -1,5 +1,8 @@
 package io.concordat.simulation.internal.faults;
 
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.LeaderOrder;
 import io.concordat.protocol.Protocol;
 import io.concordat.simulation.internal.clients.OpenLoad;
 import io.concordat.simulation.internal.clients.SimulatedClient;
@@ -13,6 +16,7 @@ import io.concordat.simulation.internal.invariants.ProgressInvariants.Standing;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import io.concordat.simulation.internal.time.VirtualTime;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -75,9 +79,21 @@ public final class ProgressWatch {
 
     private void watchView(int group, long before) {
         time.after(STEP_NANOS, null, Activity.CONTROL, () -> {
-            standings(group).forEach((node, standing) -> invariants(group).keepsView(node, standing.view(), before));
-            watchView(group, before);
+            SortedMap<Integer, Standing> members = standings(group);
+            boolean left = members.values().stream().anyMatch(standing -> standing.view() > before);
+            long allowed = left && hasSlowPrimary(group, before) ? before + 1 : before;
+            members.forEach((node, standing) -> invariants(group).keepsView(node, standing.view(), allowed));
+            watchView(group, allowed);
         });
+    }
+
+    /** PBFT replaces a primary that is much slower than its backups. A slow leader of Raft must stay. */
+    private boolean hasSlowPrimary(int group, long view) {
+        Configuration first = cluster.first();
+        List<Integer> primaries = LeaderOrder.of(first.membership(), group, EpochSettings.of(first));
+        SimulatedNode primary = cluster.node(primaries.get((int) (view % primaries.size())));
+        return cluster.plan.protocol.name().equals("pbft")
+                && primary.cpu().filter(MachineCpu::isSlow).isPresent();
     }
 
     /** The faults and what they left behind are over. Lets time pass under the load, and then ends the load. */

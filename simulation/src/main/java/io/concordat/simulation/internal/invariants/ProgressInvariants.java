@@ -66,13 +66,13 @@ public final class ProgressInvariants {
         });
     }
 
-    /** Nothing but slow CPUs has happened since the group worked in view {@code before}. */
+    /** Nothing but slow CPUs has happened since the group entered view {@code before}, which has no slow primary. */
     public void keepsView(int node, long view, long before) {
         checks.require(
                 view <= before,
                 "slow-cpu-keeps-view",
                 () -> "node " + node + " has left view " + before + " for " + view + ", although the only faults are"
-                        + " slow CPUs");
+                        + " slow CPUs, and that view has no slow primary");
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.concordat.simulation.internal.plan;
 
-import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
@@ -60,11 +59,6 @@ public final class SeededCpu {
                 "snapshot.trailing-log", "256MiB",
                 "snapshot.transfer-rate", "64MiB",
                 "pbft.checkpoint-interval", "64"));
-        if (mild && groups > 1 && plan.protocol.name().equals("pbft")) {
-            // Only a primary sets the pace. A slow machine cannot keep up with the groups of other primaries, and the
-            // votes of its own groups wait behind their messages, so it would rightly lose its views.
-            settings.put(LeaderPriorities.KEY, "1=1");
-        }
         settings.putAll(plan.settings.values());
         plan.settings = Settings.of(settings);
     }

@@ -119,7 +119,8 @@ public final class RobustnessRun {
         long end = cluster.time.now() + time.toNanos();
         while (cluster.time.now() < end && !cluster.invariants.checks.broken()) {
             cluster.time.runUntil(Math.min(end, cluster.time.now() + SAMPLE_NANOS));
-            // PEER
+            correctMembers().flatMap(node -> node.host().stream()).forEach(host -> fault.faulty()
+                    .forEach(peer -> peerBytes = Math.max(peerBytes, host.bytesHeldFor(peer))));
         }
         return clients.stream().map(SteadyClient::takeCount).toList();
     }

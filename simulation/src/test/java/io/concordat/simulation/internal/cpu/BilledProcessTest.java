@@ -122,6 +122,27 @@ class BilledProcessTest {
     }
 
     @Test
+    void anEffectDoesNotWaitForTheWorkAfterIt() {
+        cpu.newLoop().execute(() -> List.of("a", "b")
+                .forEach(name -> task(cpu, name, 10).run()));
+
+        assertThat(inTheEnd()).containsExactly("a at 10", "b at 20");
+    }
+
+    @Test
+    void theResultOfLongWorkDoesNotHoldBackOtherTasksOfItsLoop() {
+        SimulatedRuntime runtime = new SimulatedRuntime(time, process, new NodeClock(time, 0), new SeededRandom(1));
+        Loop loop = runtime.newLoop("loop");
+        cpu.pool().execute(() -> {
+            cpu.charge(Work.COMMAND, 100);
+            runtime.newResultQueue().execute(() -> loop.execute(() -> note("batch")));
+        });
+        loop.execute(() -> note("vote"));
+
+        assertThat(inTheEnd()).containsExactly("vote at 0", "batch at 100");
+    }
+
+    @Test
     void aCrashLosesWhatIsNotPaidFor() {
         cpu.newLoop().execute(task(cpu, "sent", 10));
         time.runUntil(9 * MILLI);
