@@ -6,12 +6,15 @@ import io.concordat.api.Command;
 import io.concordat.api.Outcome;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
+import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
 import io.concordat.config.Settings;
 import io.concordat.pbft.PbftFactory;
+import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.internal.NumberedForward;
+import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolFactory;
@@ -47,6 +50,11 @@ final class OverloadedGroup {
     final Map<String, Integer> quietOutcomes = new TreeMap<>();
     /** All that a member has had. */
     final Set<String> conditions = new TreeSet<>();
+
+    /** Under PBFT, the bundles in the log of node 1. */
+    final List<Bundle> decided = new ArrayList<>();
+    /** What node 4 forwards to node 1 in its next step, as only a Byzantine member would. */
+    final List<Bundle> forwardsOfLastMember = new ArrayList<>();
 
     /** Of the commands that are submitted from now on. */
     Duration timeout = Duration.ofSeconds(10);
@@ -133,10 +141,15 @@ final class OverloadedGroup {
                 .cut = true;
     }
 
+    Bytes nextCommand() {
+        submitted++;
+        return PaddedCommands.of(submitted, 0, Bytes.utf8(Integer.toString(submitted)));
+    }
+
     private void submit(ClientSession session, Map<String, Integer> tally) {
-        int id = ++submitted;
+        Bytes command = nextCommand();
+        int id = submitted;
         long began = world.time.now();
-        Bytes command = PaddedCommands.of(id, 0, Bytes.utf8(Integer.toString(id)));
         CompletableFuture<?> unused = session.submit(command, timeout).thenAccept(outcome -> {
             String name = outcome.getClass().getSimpleName();
             if (outcome instanceof Outcome.Refused refusal) {
@@ -199,6 +212,17 @@ final class OverloadedGroup {
                             && NumberedForward.bundleOf(received.message()) != null;
                     if (!forward || start.self() != ignoresForwards) {
                         correct.step(now, event, out);
+                    }
+                    if (start.self() == 4) {
+                        forwardsOfLastMember.forEach(bundle -> out.add(new Effect.Send(1, new Forward(bundle), 0)));
+                        forwardsOfLastMember.clear();
+                    }
+                    for (Effect effect : out.list()) {
+                        if (start.self() == 1 && effect instanceof Effect.Apply apply) {
+                            apply.entries()
+                                    .forEach(entry ->
+                                            decided.addAll(entry.batch().bundles()));
+                        }
                     }
                 }
             };

@@ -13,6 +13,7 @@ import io.concordat.engine.internal.intake.PendingBundles.Routes;
 import io.concordat.engine.internal.intake.PendingBundles.SessionKey;
 import io.concordat.protocol.Effect;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /** Sends the results and events of executed batches to the clients that wait here. Confined to the applying loop. */
@@ -26,12 +27,14 @@ final class CommandReplies {
     private final ExecutedNumbers numbers;
     private final boolean everyMember;
     private final int mostBytes;
+    private final LongAdder newCommands;
 
     CommandReplies(ReplicaContext context, Routes routes, Supplier<Effect.RoleChanged> role) {
         this.frames = context.frames();
         this.routes = routes;
         this.standing = context.parts().standing;
         this.role = role;
+        this.newCommands = context.parts().counters.newCommands;
         this.runs = context.parts().runs;
         this.numbers = new ExecutedNumbers(context.parts().node.shared().recent);
         this.givesReceipts = context.setup().protocol().proofs().certifies();
@@ -45,6 +48,7 @@ final class CommandReplies {
     }
 
     void executed(BundleResult result, long index, GroupMachine machine) {
+        newCommands.add(result.newCommands());
         if (givesReceipts) {
             runs.executed(result, index);
         }

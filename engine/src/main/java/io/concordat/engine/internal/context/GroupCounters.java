@@ -7,6 +7,8 @@ import java.util.function.LongConsumer;
 public final class GroupCounters {
     public final LongAdder batches = new LongAdder();
     public final LongAdder commands = new LongAdder();
+    /** The commands that have reached the state machine since the applier last reported to its replica. */
+    public final LongAdder newCommands = new LongAdder();
 
     /** How long executing batches has taken. */
     public final LongAdder applyNanos = new LongAdder();

@@ -73,6 +73,11 @@ public record BundleResult(
         return new BundleResult(session, clientKey, kind, number, count, error, message, results, origin);
     }
 
+    /** How many of the bundle's commands were executed now, and not answered from stored replies or refused. */
+    public long newCommands() {
+        return origin == null ? 0 : firstNumber + count - origin.firstNumber();
+    }
+
     /** The results one by one; empty with an error. */
     public List<CommandResult> commands() {
         if (error != null) {

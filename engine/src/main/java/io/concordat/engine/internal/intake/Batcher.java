@@ -191,7 +191,7 @@ public final class Batcher {
         List<Entry> batch = new ArrayList<>();
         Work taken = Work.NONE;
         Work most = window.fullBatch(batchBytes);
-        Entry entry = queue.peek();
+        Entry entry = queue.peek(taken);
         while (entry != null && (batch.isEmpty() || taken.plus(entry.work()).fits(most))) {
             queue.take();
             if (entry.need == Need.SLOT) {
@@ -199,7 +199,7 @@ public final class Batcher {
                 batch.add(entry);
                 taken = taken.plus(entry.work());
             }
-            entry = queue.peek();
+            entry = queue.peek(taken);
         }
         return batch;
     }
@@ -276,18 +276,24 @@ public final class Batcher {
         pending.refuseLate(queue.expire(now));
     }
 
-    /** Everything up to {@code index} is executed and answered; {@code entries} are the newest part of it. */
-    public void applied(long index, long nextDeadline, List<LogEntry> entries) {
+    /**
+     * Everything up to {@code index} is executed and answered; {@code entries} are the newest part of it.
+     *
+     * @param newCommands how many of their commands have reached the state machine
+     */
+    public void applied(long index, long nextDeadline, List<LogEntry> entries, long newCommands) {
+        long commands = 0;
         long now = context.clock().monotonicNanos();
         for (LogEntry entry : entries) {
             for (Bundle bundle : entry.batch().bundles()) {
+                commands += bundle.count();
                 Entry again = pending.settle(bundle, now);
                 if (again != null) {
                     add(again);
                 }
             }
         }
-        window.executed(now, index);
+        window.executed(now, index, commands - newCommands);
         deadlines.applied(index, nextDeadline);
     }
 

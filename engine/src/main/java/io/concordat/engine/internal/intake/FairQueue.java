@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.intake;
 
 import io.concordat.batch.Bundle;
+import io.concordat.batch.internal.Work;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.Entry;
@@ -30,6 +31,9 @@ final class FairQueue {
     private final WorkWindow window;
     private final Consumer<Entry> left;
     private final DeficitRoundRobin<KeyFlow> keys = new DeficitRoundRobin<>(KeyFlow::new);
+    /** The keys that have yet to make up for a bundle with more commands than the log should hold. */
+    private final List<KeyFlow> debtors = new ArrayList<>();
+
     private int size;
     private long bytes;
     private long earliestDeadline = Arrival.NEVER;
@@ -86,12 +90,25 @@ final class FairQueue {
         return bytes;
     }
 
-    /** The next bundle; null when none waits. */
+    /**
+     * The next bundle for a batch that has {@code taken} so far; null if none has its turn.
+     *
+     * <p>Clients that keep to their shares often have all their commands in the log. If the turns went on without them,
+     * a key with huge bundles would get most of the state machine. So it waits while they keep the machine busy.
+     */
     @Nullable
-    Entry peek() {
+    Entry peek(Work taken) {
+        if (!debtors.isEmpty() && onlyDebtorsWait() && window.keepsMachineBusy(taken)) {
+            return null;
+        }
         KeyFlow key = keys.next();
         SessionFlow session = key == null ? null : key.sessions.next();
         return session == null ? null : session.entries.peekFirst();
+    }
+
+    private boolean onlyDebtorsWait() {
+        debtors.removeIf(key -> key.credit > 0);
+        return debtors.stream().mapToInt(key -> key.size).sum() == size;
     }
 
     /** Removes the bundle that {@link #peek} returns. */
@@ -106,7 +123,11 @@ final class FairQueue {
         session.credit -= used;
         key.credit -= used;
         left.accept(entry);
-        if (size == 0) {
+        debtors.remove(key);
+        if (window.exceedsLog(entry.work())) {
+            debtors.add(key);
+        }
+        if (size == 0 && debtors.isEmpty()) {
             // No turn is owed to anyone, and flows of the past must not accumulate.
             clearLines();
         }
@@ -164,6 +185,7 @@ final class FairQueue {
 
     private void clearLines() {
         keys.clear();
+        debtors.clear();
         earliestDeadline = Arrival.NEVER;
     }
 

@@ -104,8 +104,12 @@ final class WorkWindow {
         recent.add(now, index, work);
     }
 
-    void executed(long now, long index) {
-        long commands = 0;
+    /**
+     * {@code skipped} commands, such as repeats, did not reach the state machine. If they counted, anyone could make
+     * the machine seem fast, and then fill the log with real commands.
+     */
+    void executed(long now, long index, long skipped) {
+        long commands = -skipped;
         while (unexecuted.hasUpTo(index)) {
             commands += unexecuted.remove().commands();
         }
@@ -153,6 +157,15 @@ final class WorkWindow {
     boolean hasRoom() {
         return undecided.sum.commands() + unexecuted.sum.commands() < commandsInLog()
                 && undecided.sum.bytes() < bytesInLog();
+    }
+
+    /** Whether the log, with {@code more}, has at least half the commands that it should hold. */
+    boolean keepsMachineBusy(Work more) {
+        return undecided.sum.commands() + unexecuted.sum.commands() + more.commands() >= commandsInLog() / 2;
+    }
+
+    boolean exceedsLog(Work work) {
+        return work.commands() > commandsInLog();
     }
 
     /** The limit of a batch. Two fit the window, so that one travels while the other is voted on or executed. */

@@ -534,6 +534,7 @@ public final class Replica extends ReplicaLoop {
 
         @Override
         public void applied(long index, long deadline, List<LogEntry> entries) {
+            long newCommands = context.parts().counters.newCommands.sumThenReset();
             postHere(() -> {
                 boolean settles = !context.settles(continuing) && context.settles(index);
                 continuing = ended ? continuing : index;
@@ -546,7 +547,7 @@ public final class Replica extends ReplicaLoop {
                 }
                 // First, or the protocol would take a bundle that must be ordered again for a copy of these.
                 step(new Event.Applied(index));
-                batcher.applied(index, nextDeadline, entries);
+                batcher.applied(index, nextDeadline, entries, newCommands);
                 listener.executed();
                 if (!replayed && index >= context.opened().tail().index()) {
                     replayed = true;

@@ -119,7 +119,7 @@ class WorkWindowTest {
     private void execute(int commands, long millis) {
         window.decided(now, ++index, new Work(commands, commands));
         now += millis * MILLI;
-        window.executed(now, index);
+        window.executed(now, index, 0);
     }
 
     private long queuedMillisAfterDecisionsOf(long... millis) {
