@@ -256,8 +256,8 @@ public final class JepsenCommand {
             result.counts()
                     .forEach((word, count) -> out.append(String.format(
                             Locale.ROOT,
-                            "%-16s fired %3d times, %5d operations failed, %5d were slow, %5d other signs, %5d answered"
-                                    + " meanwhile%n",
+                            "%-16s fired %3d times, %5d operations failed or got no answer, %5d were slow,"
+                                    + " %5d other signs, %5d answered meanwhile%n",
                             word,
                             count.fired(),
                             count.failed(),

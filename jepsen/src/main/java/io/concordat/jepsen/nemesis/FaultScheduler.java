@@ -133,21 +133,21 @@ public final class FaultScheduler {
     }
 
     /**
-     * Blocks for {@code time} or until {@link #stop}. Faults that the user named and that had no turn by then follow
-     * one after the other, because the run would prove nothing about them. Afterwards all are healed, as far
-     * as possible.
+     * Blocks for {@code time} or until {@link #stop}. Each fault that the user named first strikes alone, even if that
+     * takes longer, because otherwise the run might prove nothing about it. Afterwards all are healed, as far as
+     * possible.
      */
     public void run(Duration time) throws InterruptedException {
         intervals = Intervals.of(time);
         try {
-            atRandom(clock.nanos() + time.toNanos());
-            awaitAnswers();
-            healAll();
+            long end = clock.nanos() + time.toNanos();
             for (Timer timer : timers) {
-                if (timer.selection.named() && !timer.struck) {
+                if (timer.selection.named()) {
                     alone(timer);
                 }
             }
+            atRandom(end);
+            awaitAnswers();
         } finally {
             healAll();
         }
@@ -174,6 +174,8 @@ public final class FaultScheduler {
     }
 
     private void alone(Timer timer) throws InterruptedException {
+        // Operations without any fault show what the usual latency is.
+        clock.await(stop, intervals.longestPause.toNanos() / 2);
         long latest = clock.nanos() + 2 * intervals.longest.toNanos();
         while (!timer.struck
                 && failure == null
@@ -181,7 +183,9 @@ public final class FaultScheduler {
                 && !clock.await(stop, RETRY.toNanos())) {
             change(timer);
         }
-        clock.await(stop, timer.next - clock.nanos());
+        if (timer.active != null) {
+            clock.await(stop, intervals.shortest.toNanos());
+        }
         awaitAnswers();
         heal(timer);
     }

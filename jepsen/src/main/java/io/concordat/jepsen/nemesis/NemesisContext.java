@@ -9,6 +9,7 @@ import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -128,7 +129,7 @@ public final class NemesisContext {
             free.retainAll(cluster.leader().map(List::of).orElse(List.of()));
         }
         List<Integer> chosen = new ArrayList<>(free.subList(0, Math.min(wanted, free.size())));
-        if (!mayLose(chosen)) {
+        if (hidesPartition(cutOff, chosen) || !mayLose(chosen)) {
             return List.of();
         }
         Collections.sort(chosen);
@@ -154,6 +155,12 @@ public final class NemesisContext {
             mayStopAll = random.nextInt(4) == 0;
         }
         return may;
+    }
+
+    /** A partition tests nothing if other faults hold all the nodes that it cuts off. */
+    private boolean hidesPartition(Collection<Integer> isolated, List<Integer> alsoTaken) {
+        return !isolated.isEmpty()
+                && isolated.stream().allMatch(node -> taken.contains(node) || alsoTaken.contains(node));
     }
 
     private Set<Integer> away(boolean withRestarted) {
@@ -253,7 +260,7 @@ public final class NemesisContext {
 
     /** Call it before links are cut; false when these nodes may not be cut off now. */
     boolean mayCutOff(List<Integer> nodes) {
-        boolean may = mayLose(nodes);
+        boolean may = !hidesPartition(nodes, List.of()) && mayLose(nodes);
         if (may) {
             cutOff.addAll(nodes);
         }

@@ -97,7 +97,13 @@ final class RequestFaults {
     static Nemesis clientCrash() {
         Injection injection = (context, target) -> {
             int client = context.random().nextInt(context.clients().count());
+            // A client in this process can only be closed. What it sends while it closes must never arrive.
+            setLinks(context, client, LinkConditions.CUT);
             context.clients().crash(client);
+            for (int node : context.nodes()) {
+                context.network().reset(TestedCluster.client(client), TestedCluster.node(node));
+            }
+            setLinks(context, client, LinkConditions.GOOD);
             return Optional.of(Fault.momentary(TestedCluster.client(client)));
         };
         return Nemesis.of("client-crash", "crashes a client in the middle of an operation", injection);

@@ -82,7 +82,7 @@ final class ReportPage {
     }
 
     private void nemeses() {
-        out.add("<table id=\"nemeses\"><tr><th>nemesis</th><th>struck</th><th>operations failed</th>"
+        out.add("<table id=\"nemeses\"><tr><th>nemesis</th><th>struck</th><th>failed or unanswered</th>"
                 + "<th>operations slow</th><th>other signs</th><th>answered meanwhile</th><th></th></tr>\n");
         result.counts().forEach((name, count) -> out.add(
                         "<tr><td>%s</td><td>%d</td><td>%d</td><td>%d</td><td>%d</td><td>%d</td><td>",
@@ -96,7 +96,8 @@ final class ReportPage {
         long end =
                 result.history().stream().mapToLong(HistoryEvent::nanos).max().orElse(0);
         List<Call> calls = FaultImpact.calls(result.history(), end);
-        out.add("<h2>Latency</h2>\n<p>Blue was answered, pink failed, orange got no answer.</p>\n");
+        out.add("<h2>Latency</h2>\n<p>Blue was answered, pink failed, orange got no answer."
+                + " Grey bands are faults.</p>\n");
         latency(calls, end);
         out.add("<h2>Rate</h2>\n");
         rate(calls, end);
@@ -177,9 +178,6 @@ final class ReportPage {
         private static final int LEFT = 70;
         private static final int BOTTOM = 24;
         private static final int STRIP = 14;
-        private static final List<String> STRIPS = List.of(
-                "#fca5a5", "#fdba74", "#fde047", "#bef264", "#86efac", "#5eead4", "#7dd3fc", "#a5b4fc", "#d8b4fe",
-                "#f9a8d4");
 
         private final long nanos;
 
@@ -204,10 +202,10 @@ final class ReportPage {
         }
 
         private void strip(FaultSpan fault, int row) {
-            String colour = STRIPS.get(row % STRIPS.size());
+
             double from = x(fault.from());
             double width = Math.max(1, x(fault.to()) - from);
-            out.add("<g class=\"fault\" fill=\"%s\"><title>%s: %s</title>", colour, fault.nemesis(), fault.target());
+            out.add("<g class=\"fault\" fill=\"#b8bec7\"><title>%s: %s</title>", fault.nemesis(), fault.target());
             out.add(
                     "<rect x=\"%.1f\" y=\"0\" width=\"%.1f\" height=\"%d\" fill-opacity=\"0.18\"/>",
                     from, width, HEIGHT - BOTTOM);

@@ -89,7 +89,8 @@ final class RunClients implements NemesisContext.Clients, AutoCloseable {
             crashed = true;
             ClusterConnection open = connection;
             if (open != null) {
-                open.close();
+                // Unlike its connection, the client does not wait for the cluster. Its thread closes the rest.
+                open.client().close();
             }
         }
 

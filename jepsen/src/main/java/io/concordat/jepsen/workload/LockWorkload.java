@@ -234,7 +234,7 @@ public final class LockWorkload implements ClusterWorkload {
 
         private void release(OperationRecorder recorder, int lock, Object value, CertainHold hold) {
             boolean holds = hold.check();
-            // A client that a nemesis closes reports its locks as lost, and releases them before their leases end.
+            // A crashed client reports its locks as lost. Its release may reach a node that has joined without a link.
             long until = locks.isClosed() ? hold.checked : hold.until();
             OperationRecorder.Open release = recorder.invokeAt(until, "release", (long) lock, value);
             if (holds && hold.lock.release()) {

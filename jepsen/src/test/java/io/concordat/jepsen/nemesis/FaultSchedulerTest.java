@@ -10,6 +10,7 @@ import io.concordat.jepsen.nemesis.Nemesis.Fault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -35,6 +36,8 @@ class FaultSchedulerTest {
     private final Map<String, Duration> lasted = new TreeMap<>();
 
     private final Map<String, FaultSpan> first = new TreeMap<>();
+    private final List<FaultSpan> all = new ArrayList<>();
+    private Duration time = TIME;
     private Duration outage = Duration.ZERO;
     private long now;
 
@@ -87,10 +90,32 @@ class FaultSchedulerTest {
         assertThat(lasted).hasSize(1);
     }
 
+    @Test
+    void eachNamedFaultFirstStrikesAloneAndNoneHidesAPartition() throws IOException, InterruptedException {
+        time = Duration.ofMinutes(10);
+        Nemesis harmless = Nemesis.of("harmless", "", (context, target) -> Optional.of(new Fault("none", () -> {})));
+        run(true, taking("kill"), harmless, LinkFaults.partition());
+        assertThat(first.values()).hasSize(3).allMatch(fault -> during(fault).isEmpty());
+        assertThat(all)
+                .filteredOn(fault -> fault.nemesis().equals("partition"))
+                .hasSizeGreaterThan(10)
+                .anyMatch(partition -> !during(partition).isEmpty())
+                .allSatisfy(partition -> assertThat(during(partition))
+                        .noneMatch(other -> partition.target().startsWith(other.target())));
+    }
+
+    private List<FaultSpan> during(FaultSpan fault) {
+        return all.stream()
+                .filter(other -> !other.equals(fault) && other.from() < fault.to() && fault.from() < other.to())
+                .toList();
+    }
+
     private static Nemesis taking(String name) {
         return Nemesis.of(name, "", (context, target) -> {
             List<Integer> nodes = context.take(target);
-            return nodes.isEmpty() ? Optional.empty() : Optional.of(new Fault(name, () -> context.release(nodes)));
+            return nodes.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new Fault(NemesisContext.names(nodes), () -> context.release(nodes)));
         });
     }
 
@@ -120,6 +145,7 @@ class FaultSchedulerTest {
 
             @Override
             public void healed(FaultSpan fault) {
+                all.add(fault);
                 first.putIfAbsent(fault.nemesis(), fault);
                 lasted.putIfAbsent(fault.nemesis(), Duration.ofNanos(fault.healing() - fault.injected()));
             }
@@ -130,7 +156,7 @@ class FaultSchedulerTest {
             List<Selection> chosen = Arrays.stream(nemeses)
                     .map(nemesis -> new Selection(nemesis, "one", named))
                     .toList();
-            new FaultScheduler(context, chosen, 1, listener, clock).run(TIME);
+            new FaultScheduler(context, chosen, 1, listener, clock).run(time);
         }
     }
 
