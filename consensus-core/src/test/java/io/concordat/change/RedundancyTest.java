@@ -17,18 +17,18 @@ class RedundancyTest {
     @Test
     void aVoterThatIsBehindIsNoSpareAndNeitherIsAReadyLearner() {
         Redundancy three = new Redundancy(raft(3), Map.of(1, READY, 2, READY, 3, BEHIND, 4, READY));
-        assertThat(three.spareVoters()).isZero();
+        assertThat(three.spareVoters()).hasValue(0);
         assertThat(three.warning("main").orElseThrow()).contains("no redundancy, because node 3 is behind");
     }
 
     @Test
     void theWarningComesOnlyWhenNoVoterIsSpare() {
         Redundancy one = new Redundancy(raft(5), Map.of(1, READY, 2, READY, 3, READY, 4, READY, 5, BEHIND));
-        assertThat(one.spareVoters()).isEqualTo(1);
+        assertThat(one.spareVoters()).hasValue(1);
         assertThat(one.warning("main")).isEmpty();
 
         Redundancy withOneDown = new Redundancy(raft(5), Map.of(1, READY, 2, READY, 4, BEHIND, 5, BEHIND));
-        assertThat(withOneDown.spareVoters()).isEqualTo(-1);
+        assertThat(withOneDown.spareVoters()).hasValue(-1);
         assertThat(withOneDown.warning("main").orElseThrow()).contains("nodes 4, 5 are behind");
     }
 
@@ -36,6 +36,15 @@ class RedundancyTest {
     void aLearnerThatIsBehindIsNoReasonToWarn() {
         assertThat(new Redundancy(raft(1), Map.of(1, READY, 2, BEHIND)).warning("main"))
                 .isEmpty();
+    }
+
+    @Test
+    void nothingIsClaimedForAPluggedInProtocol() {
+        Roster roster = new Roster("fixed-leader", raft(3).members());
+        Redundancy unknown = new Redundancy(roster, Map.of(1, READY, 2, READY, 3, BEHIND));
+        assertThat(Redundancy.quorum(roster)).isEmpty();
+        assertThat(unknown.spareVoters()).isEmpty();
+        assertThat(unknown.warning("main")).isEmpty();
     }
 
     /** So many voters, and a learner. */

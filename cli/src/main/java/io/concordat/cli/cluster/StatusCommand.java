@@ -150,7 +150,7 @@ public final class StatusCommand extends ClientCommand {
                 row.put("group", group);
             }
             if (answer.status() != null) {
-                row.put("spareVoters", report.redundancy().spareVoters());
+                report.redundancy().spareVoters().ifPresent(spare -> row.put("spareVoters", spare));
                 row.putAll(versions.of(node, group::equals));
             }
             List<String> warnings = report.certificateWarnings(node);

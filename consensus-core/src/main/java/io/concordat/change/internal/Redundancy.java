@@ -6,6 +6,7 @@ import io.concordat.change.Roster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -16,9 +17,18 @@ import java.util.function.Predicate;
  * @param conditions the codes of the conditions of each member that has answered
  */
 public record Redundancy(Roster roster, Map<Integer, Set<String>> conditions) {
-    /** The ready voters beyond a quorum. Negative if fewer than a quorum are ready. */
-    public int spareVoters() {
-        return voters(Set::isEmpty).size() - roster.quorum();
+    /** The voters that a command needs. Empty for a plugged-in protocol, which may need any number of them. */
+    public static OptionalInt quorum(Roster roster) {
+        return roster.byzantine() || roster.protocol().equals("raft")
+                ? OptionalInt.of(roster.quorum())
+                : OptionalInt.empty();
+    }
+
+    /** The ready voters beyond a {@link #quorum}, if that is known. Negative if fewer are ready. */
+    public OptionalInt spareVoters() {
+        return quorum(roster).stream()
+                .map(needed -> voters(Set::isEmpty).size() - needed)
+                .findAny();
     }
 
     /** Present if a voter is behind and none is spare. Unlike a member that is down, that is easy to overlook. */
@@ -26,7 +36,7 @@ public record Redundancy(Roster roster, Map<Integer, Set<String>> conditions) {
         List<String> behind = voters(codes -> codes.contains(Condition.BEHIND)).stream()
                 .map(MemberNames::shown)
                 .toList();
-        if (behind.isEmpty() || spareVoters() > 0) {
+        if (behind.isEmpty() || spareVoters().stream().allMatch(spare -> spare > 0)) {
             return Optional.empty();
         }
         String who =

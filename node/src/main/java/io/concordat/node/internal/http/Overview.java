@@ -47,7 +47,7 @@ record Overview(
         Roster roster = configuration.roster();
         Map<String, Object> json = Json.object("node", self, "epoch", configuration.epoch());
         json.put("protocol", roster.protocol());
-        json.put("quorum", roster.quorum());
+        Redundancy.quorum(roster).ifPresent(quorum -> json.put("quorum", quorum));
         json.put("warnings", warnings());
         json.put("disk", Json.object("free", disk.free(), "total", disk.total(), "reserve", disk.reserve()));
         json.put("groups", groups);
@@ -66,7 +66,9 @@ record Overview(
                 .findFirst()
                 .orElse(own.getCommitIndex());
         Map<String, Object> group = Json.object("name", name, "leader", own.getLeader(), "term", own.getTerm());
-        group.put("spareVoters", redundancy(ofGroup).spareVoters());
+        redundancy(ofGroup).spareVoters().ifPresent(spare -> group.put("spareVoters", spare));
+        group.put("stateBytes", own.getStateBytes());
+        group.put("stateLimitBytes", own.getStateLimitBytes());
         group.put("firstIndex", own.getFirstIndex());
         group.put("lastIndex", own.getLastIndex());
         group.put("snapshotIndex", own.getSnapshotIndex());
@@ -170,6 +172,9 @@ record Overview(
                         .limit(MOST_CONDITIONS)
                         .map(each -> cut(each.getKey(), LONGEST_WORD) + ": " + cut(each.getValue(), LONGEST_TEXT))
                         .forEach(condition -> warnings.add(where + condition));
+        if (report.node() == self && !status.getStateWarning().isEmpty()) {
+            warnings.add(status.getStateWarning());
+        }
         if (status.getByzantineReports() > 0) {
             warnings.add(where + "it has received contradictory messages from a member. Run concordat evidence ls.");
         }

@@ -7,6 +7,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.Redundancy;
 import io.concordat.change.internal.Succession;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.StartRefused;
@@ -136,8 +137,11 @@ public final class NetworkEpochs extends NodeEpochs {
                 new NodeGauge("voters", "voters of the cluster", () -> known().roster()
                         .voters()
                         .size()),
-                new NodeGauge("quorum", "voters that a decision needs", () -> known().roster()
-                        .quorum()),
+                new NodeGauge(
+                        "quorum", "voters that a decision needs", () -> Redundancy.quorum(known().roster()).stream()
+                                .asDoubleStream()
+                                .findAny()
+                                .orElse(Double.NaN)),
                 new NodeGauge(
                         "voter",
                         "1 if this node is a voter",

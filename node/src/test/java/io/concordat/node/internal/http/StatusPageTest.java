@@ -126,6 +126,14 @@ class StatusPageTest {
     }
 
     @Test
+    void theSizeOfTheStateIsShownAndANearLimitIsAWarning() {
+        assertThat(overview(
+                        ROOMY,
+                        status(1, 9).setStateBytes(90).setStateLimitBytes(100).setStateWarning("nearly full")))
+                .contains("\"stateBytes\":90,\"stateLimitBytes\":100", "\"warnings\":[\"nearly full\"]");
+    }
+
+    @Test
     void latencyComesFromTheMembersThatAnswerAndARestartIsNoSample() {
         LoadHistory history = new LoadHistory();
         StatusReply.Builder leader = status(2, 0).setRequests(10).setRequestNanos(SECOND);

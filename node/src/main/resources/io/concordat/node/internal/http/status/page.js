@@ -15,6 +15,7 @@ const short = number => number.toLocaleString('en-US', { notation: 'compact', ma
 
 let latest = null;
 let answeredAt = null;
+let busiest = null;
 
 function bytes(count) {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
@@ -72,7 +73,8 @@ function showVerdict(data) {
   } else if (data.groups.some(group => readyVoters(group) < data.quorum)) {
     verdict('no ready quorum is visible', 'bad');
   } else if (count > 0) {
-    verdict(`serving, ${count} warning${count === 1 ? '' : 's'}`, 'warn');
+    // Without a known quorum, as under a plugged-in protocol, any warning may mean an outage.
+    verdict(`${data.quorum ? 'serving, ' : ''}${count} warning${count === 1 ? '' : 's'}`, 'warn');
   } else {
     verdict('all members ready', 'good');
   }
@@ -137,13 +139,15 @@ function showDisk({ free, total, reserve }, group) {
   facts(find('#disk dl'), [
     ['Free', total > 0 ? `${bytes(free)} of ${bytes(total)}` : 'unknown'],
     ['Reserve', bytes(reserve)],
+    ['Keyed state', group.stateLimitBytes > 0 ? `${bytes(group.stateBytes)} of ${bytes(group.stateLimitBytes)}` : '–'],
     ['Batches in the log', whole(Math.max(0, group.lastIndex - group.firstIndex + 1))],
     ['Newest snapshot', group.snapshotIndex > 0 ? `batch ${whole(group.snapshotIndex)}` : 'none']]);
 }
 
-// The address names the group, so that a link to it can be shared.
+// The address names the group, so that a link to it can be shared. Otherwise the page opens on the longest log.
 function chosenGroup(groups) {
-  const wanted = new URLSearchParams(location.hash.slice(1)).get('group') ?? 'main';
+  busiest ??= groups.reduce((most, each) => each.lastIndex > most.lastIndex ? each : most).name;
+  const wanted = new URLSearchParams(location.hash.slice(1)).get('group') ?? busiest;
   const group = groups.find(each => each.name === wanted) ?? groups[0];
   fill(find('#group'), groups.map(each => new Option(each.name, each.name)));
   if (document.activeElement !== find('#group')) {
@@ -170,7 +174,7 @@ function show() {
     [pbft ? 'View' : 'Term', whole(group.term)],
     ['Ready voters', asking(data) ? '–' : `${readyVoters(group)} of ${voters}`],
     ['Quorum', whole(data.quorum)],
-    ['Spare voters', asking(data) ? '–' : whole(Math.max(0, group.spareVoters))]]);
+    ['Spare voters', asking(data) || !data.quorum ? '–' : whole(Math.max(0, group.spareVoters))]]);
   find('#warnings').hidden = data.warnings.length === 0;
   fill(find('#warnings ul'), data.warnings.map(text => element('li', '', text)));
   fill(find('#members'), group.members.map(member => memberRow(member, data, group)));
