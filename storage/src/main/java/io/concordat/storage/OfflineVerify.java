@@ -26,6 +26,7 @@ import io.concordat.storage.internal.legacy.FormatOneSlots;
 import io.concordat.storage.internal.segments.SegmentDamage;
 import io.concordat.storage.internal.segments.StoppedSegments;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 public final class OfflineVerify {
     private static final String UNSEALED = "no seal, the node was not stopped cleanly: not covered are ";
     private static final Pattern IN_TABLE = Pattern.compile("in \\S*?(\\d+\\.sst) offset (\\d+)");
+
+    /** RocksDB passes on only the text of a system error. */
+    private static final Pattern REFUSED_BY_SYSTEM = Pattern.compile("Permission denied|Too many open files");
 
     private final Path directory;
     private final AuditTerms terms;
@@ -63,7 +67,8 @@ public final class OfflineVerify {
      * and signatures.
      *
      * @param groups that must be there; others that are found are checked as well
-     * @throws StorageException DIRECTORY_IN_USE when a process runs on it; USAGE when it is no data directory
+     * @throws StorageException DIRECTORY_IN_USE when a process runs on it; USAGE when it is no data directory;
+     *     another code when this process cannot read it, which says nothing about the data
      */
     public static Verification verify(Path directory, AuditTerms terms, Collection<Integer> groups) throws IOException {
         try (DirectoryLock lock = DirectoryLock.borrow(directory)) {
@@ -80,12 +85,18 @@ public final class OfflineVerify {
         boolean sealed = Seal.exists(directory);
         Seal.Mismatch broken = sealed ? Seal.verify(directory) : null;
         boolean segments = LogStore.of(directory) == LogStore.SEGMENTS;
+        if (!segments) {
+            NativeLibrary.load(null);
+        }
         if (!segments && (!sealed || broken != null)) {
             checkRocksFiles();
         }
         try {
             walk();
         } catch (StorageException e) {
+            if (broken == null && mismatches.isEmpty() && blamesTheReader(e)) {
+                throw e;
+            }
             mismatches.add(located(e));
         }
         if (broken != null) {
@@ -97,6 +108,19 @@ public final class OfflineVerify {
                         ? "a record torn off at the very end without a trace"
                         : String.join(", ", tornEnds));
         return new Verification(sealed, groups, mismatches, sealed ? "" : note);
+    }
+
+    /** Whether the data may be sound, and only this process is unable to read it. */
+    private static boolean blamesTheReader(StorageException e) {
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+            if (cause instanceof AccessDeniedException
+                    || REFUSED_BY_SYSTEM
+                            .matcher(String.valueOf(cause.getMessage()))
+                            .find()) {
+                return true;
+            }
+        }
+        return e.code() == ErrorCode.WRONG_VERSION;
     }
 
     /** Checks the files that RocksDB does not check. */

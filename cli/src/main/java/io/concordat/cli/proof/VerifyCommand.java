@@ -7,6 +7,7 @@ import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.PathArguments;
 import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
+import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.LogAudit;
 import io.concordat.engine.internal.log.LogAudit.AuditTerms;
 import io.concordat.error.ErrorCode;
@@ -27,10 +28,13 @@ import io.concordat.storage.OfflineVerify.Mismatch;
 import io.concordat.storage.OfflineVerify.Verification;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -103,10 +107,45 @@ public final class VerifyCommand extends ResultCommand {
                 new LogAudit.Epochs(
                         cluster.history(), groups, EpochSettings.of(first), protocol -> Protocols.named(protocol)
                                 .proofs()));
-        Verification found = OfflineVerify.verify(home.resolve(NodeFile.DATA), terms, groups);
+        Verification found;
+        try {
+            found = OfflineVerify.verify(home.resolve(NodeFile.DATA), terms, groups);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.STORAGE_FAILED) {
+                throw e;
+            }
+            throw new CommandFailed(e.code(), String.valueOf(e.getMessage()), "")
+                    .next("The data was not checked, and may be sound. Remove this cause, and verify it again.");
+        }
         List<Mismatch> all = new ArrayList<>(found.mismatches());
         all.addAll(besideTheLogs(cluster));
-        return show(new Verification(found.sealed(), found.groups(), all, found.note()));
+        return show(new Verification(found.sealed(), found.groups(), all, found.note()), logs(found, cluster));
+    }
+
+    /** Where the log of each group ends, by the group's name. A group that the files do not name has its number. */
+    private Map<String, Map<String, Object>> logs(Verification found, ClusterFile first) {
+        Configuration newest = EpochsFile.newest(List.of(home.resolve(NodeFile.DATA), home), first)
+                .configuration();
+        Map<Integer, String> names = new HashMap<>();
+        (newest == null ? first : first.at(newest)).groups().forEach(group -> names.put(group.id(), group.name()));
+        Map<String, Map<String, Object>> logs = new LinkedHashMap<>();
+        for (LogAudit.Report log : found.groups()) {
+            Map<String, Object> end =
+                    Json.object("epoch", log.epoch(), "lastTerm", log.tail().term());
+            end.putAll(extent(log));
+            logs.put(names.getOrDefault(log.group(), "#" + Integer.toUnsignedString(log.group())), end);
+        }
+        return logs;
+    }
+
+    private static Map<String, Object> extent(LogAudit.Report log) {
+        return Json.object(
+                "firstIndex",
+                log.firstIndex(),
+                "lastIndex",
+                log.tail().index(),
+                "lastHash",
+                log.tail().hash().bytes().toHex());
     }
 
     /** The files of a cluster that has changed. No seal covers them. */
@@ -119,6 +158,9 @@ public final class VerifyCommand extends ResultCommand {
         for (Path directory : List.of(data, home)) {
             Path file = directory.resolve(EpochsFile.NAME);
             String name = data.relativize(file).toString();
+            if (Files.exists(file) && !Files.isReadable(file)) {
+                throw new AccessDeniedException(file.toString());
+            }
             try {
                 byte[] proved =
                         EpochsFile.text(EpochsFile.read(directory, cluster)).getBytes(StandardCharsets.US_ASCII);
@@ -178,13 +220,17 @@ public final class VerifyCommand extends ResultCommand {
         return 0;
     }
 
-    private int show(Verification found) {
+    private int show(Verification found, Map<String, Map<String, Object>> logs) {
         Map<String, Object> result = Json.object("ok", found.ok());
-        found.groups().stream().findFirst().ifPresent(log -> {
-            result.put("firstIndex", log.firstIndex());
-            result.put("lastIndex", log.tail().index());
-            result.put("lastHash", log.tail().hash().bytes().toHex());
-        });
+        // Scripts read the first group at the top level. A person would take it for the whole node.
+        if (output.json() || logs.size() == 1) {
+            found.groups().stream().findFirst().ifPresent(log -> result.putAll(extent(log)));
+        }
+        if (output.json()) {
+            result.put("groups", logs);
+        } else {
+            logs.forEach((group, log) -> result.put("group " + group, log));
+        }
         result.put("sealed", found.sealed());
         if (!found.note().isEmpty()) {
             result.put("uncovered", found.note());

@@ -135,8 +135,16 @@ class AllGroupsTest {
                 .containsExactly("main 0 null", "b 2 hall", "a 3 hall");
         nodes.get(0).group("a").submit(Bytes.utf8("seat")).join().orThrow();
         assertThat(run("status").exits(0).objects()).hasSize(3);
+        long paid = nodes.get(0).status("a").commitIndex();
         nodes.get(0).close();
-        Ran.json("verify", home.resolve("node-1").toString()).exits(0);
+        String stopped = home.resolve("node-1").toString();
+        Map<?, ?> logs =
+                (Map<?, ?>) Ran.json("verify", stopped).exits(0).object().get("groups");
+        assertThat(logs.keySet()).map(String::valueOf).containsExactlyInAnyOrder("main", "b", "a");
+        assertThat((Long) ((Map<?, ?>) logs.get("a")).get("lastIndex")).isGreaterThanOrEqualTo(paid);
+        assertThat(Ran.concordat("verify", stopped).out())
+                .containsPattern("group a: .epoch=[1-9]")
+                .doesNotContain("lastIndex: ");
     }
 
     @Test

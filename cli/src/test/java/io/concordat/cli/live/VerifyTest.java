@@ -3,7 +3,9 @@ package io.concordat.cli.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.Ran;
+import io.concordat.storage.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -70,5 +72,36 @@ class VerifyTest {
         Map<String, Object> found = Ran.json("verify", node).exits(0).object();
         assertThat(found).containsEntry("ok", true).containsEntry("sealed", false);
         assertThat((String) found.get("uncovered")).isNotBlank();
+    }
+
+    @Test
+    void aDirectoryOfALaterReleaseIsNotCalledDamaged() throws IOException {
+        Files.delete(home.resolve("c/node-1/data/SEAL"));
+        DurableFiles.write(home.resolve("c/node-1/data/IDENTITY"), "concordat-data 99\n");
+        Ran ran = Ran.json("verify", node).exits(8);
+        assertThat(ran.out()).isEmpty();
+        assertThat(ran.error()).containsEntry("error", "WRONG_VERSION");
+    }
+
+    @Test
+    void soundDataIsNotCalledDamagedWhenRocksDbCannotBeLoaded() throws Exception {
+        String nowhere = Files.createFile(home.resolve("no-directory")).toString();
+        ProcessBuilder verify = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Duser.home=" + nowhere,
+                "-Djava.io.tmpdir=" + nowhere,
+                "-cp",
+                System.getProperty("java.class.path"),
+                "io.concordat.cli.Main",
+                "verify",
+                node);
+        verify.environment().remove("XDG_CACHE_HOME");
+        Process process = verify.redirectErrorStream(true).start();
+        assertThat(process.getInputStream())
+                .asString(StandardCharsets.UTF_8)
+                .contains("native library cannot be loaded")
+                .doesNotContain("DAMAGED");
+        assertThat(process.waitFor()).isEqualTo(1);
     }
 }

@@ -44,11 +44,18 @@ public final class LogAudit {
     /**
      * What the next start of this node would find.
      *
+     * @param epoch the one that the log is in. Terms begin again in each epoch
      * @param start where a compacted log begins, null for one that holds its first entry
      * @param boots how often the group was opened here
      */
     public record Report(
-            int group, long firstIndex, LogTail tail, Recovery recovery, @Nullable LogStart start, long boots) {}
+            int group,
+            long epoch,
+            long firstIndex,
+            LogTail tail,
+            Recovery recovery,
+            @Nullable LogStart start,
+            long boots) {}
 
     /**
      * Walks the whole log: checksums, keys, chain, payload digests, the watermark against it, and, where the protocol
@@ -67,7 +74,7 @@ public final class LogAudit {
                     present == null ? null : present.group(group).orElse(null);
             if (defined == null && !epochs.firstGroups().contains(group) && holdsNoEntry(disk, group)) {
                 // The node has stopped while group 0 entered the epoch that adds this group.
-                return new Report(group, 0, LogTail.EMPTY, new Recovery.Intact(), null, 0);
+                return new Report(group, 0, 0, LogTail.EMPTY, new Recovery.Intact(), null, 0);
             }
             EpochHistory origin = deciding.forGroup(group, defined == null ? 0 : defined.since());
             StoredLog log = StoredLog.open(disk, node, origin, terms.verifier());
@@ -84,7 +91,7 @@ public final class LogAudit {
         if (genesis == null) {
             Recovery loss = new Recovery.StateLoss("the log has no beginning");
             return new Report(
-                    group, 0, LogTail.EMPTY, loss, null, slots.starts().boot());
+                    group, 0, 0, LogTail.EMPTY, loss, null, slots.starts().boot());
         }
         mustBeKnown(terms.members(), genesis, group);
         long epoch = start == null ? genesis.epoch() : start.genesisEpoch();
@@ -126,7 +133,7 @@ public final class LogAudit {
                 ? new Recovery.StateLoss("the log of the group is missing")
                 : new Recovery.Intact();
         return new Report(
-                group, 0, LogTail.EMPTY, recovery, null, slots.starts().boot());
+                group, 0, 0, LogTail.EMPTY, recovery, null, slots.starts().boot());
     }
 
     private static Report inLaterEpoch(StoredLog log, WatermarkSlots slots, EpochAudit epochs) throws StorageException {
@@ -197,7 +204,14 @@ public final class LogAudit {
             proofs.end(contents.tail);
         }
         Recovery recovery = RecoveryDecision.judge(watermark, slots.copiedWhileRunning(), contents.tail, contents.seen);
-        return new Report(group, contents.firstIndex(), contents.tail, recovery, LogContents.mark(store, group), boots);
+        return new Report(
+                group,
+                setup.context().epoch(),
+                contents.firstIndex(),
+                contents.tail,
+                recovery,
+                LogContents.mark(store, group),
+                boots);
     }
 
     private static @Nullable ProofAudit proofs(
