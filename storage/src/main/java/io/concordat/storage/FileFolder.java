@@ -5,11 +5,10 @@ import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.internal.legacy.FormatOneText;
 import java.io.IOException;
+import java.io.SyncFailedException;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -167,12 +166,8 @@ final class FileFolder implements SnapshotFolder {
         if (sync) {
             try {
                 DurableFiles.sync(path);
-            } catch (FileSystemException | ClosedChannelException e) {
-                // The file could not be opened, or the thread was interrupted. The disk has reported no loss.
-                throw e;
-            } catch (IOException e) {
-                // A second try would succeed on pages that the kernel has already dropped.
-                failure = "a sync of " + directory + " has failed: " + e.getMessage();
+            } catch (SyncFailedException e) {
+                failure = e.getMessage();
                 throw e;
             }
         }

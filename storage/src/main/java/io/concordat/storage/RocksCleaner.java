@@ -59,10 +59,19 @@ final class RocksCleaner implements AutoCloseable {
         this.db = db;
         this.directory = directory;
         // The first call creates the flag that a running compaction looks at.
-        compaction.setCanceled(false);
+        setCanceled(false);
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         thread.setKeepAliveTime(1, TimeUnit.SECONDS);
         thread.allowCoreThreadTimeOut(true);
+    }
+
+    private void setCanceled(boolean canceled) {
+        try {
+            compaction.setCanceled(canceled);
+        } catch (NoSuchMethodError e) {
+            // Kafka Streams 3 brings such a version.
+            LOG.debug("this RocksDB cannot cancel a compaction, so a stop waits for it");
+        }
     }
 
     void wrote(long bytes) {
@@ -96,7 +105,7 @@ final class RocksCleaner implements AutoCloseable {
                 compact();
             }
         } catch (RocksDBException | IOException e) {
-            // If the disk has failed, the next write stops the node.
+            // If the disk has failed, the store reports that, and the node stops.
             if (!thread.isShutdown()) {
                 LOG.warn("the dropped log still takes space, until the next snapshot: {}", e.getMessage());
             }
@@ -164,7 +173,7 @@ final class RocksCleaner implements AutoCloseable {
         synchronized (this) {
             thread.shutdown();
         }
-        compaction.setCanceled(true);
+        setCanceled(true);
         boolean interrupted = false;
         while (!thread.isTerminated()) {
             try {

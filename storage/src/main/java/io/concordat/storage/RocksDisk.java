@@ -10,6 +10,7 @@ import io.concordat.runtime.internal.SideBySide;
 import io.concordat.storage.FileFolder.FreeSpace;
 import io.concordat.storage.internal.FileLog;
 import java.io.IOException;
+import java.io.SyncFailedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,7 @@ public final class RocksDisk implements Disk {
     private final WatermarkSyncs syncs = new WatermarkSyncs();
     private final FreeSpace space;
     private boolean closed;
+    private volatile @Nullable String failure;
 
     private RocksDisk(DataDirectory directory, FileLog store, boolean sync, FreeSpace space) {
         this.space = space;
@@ -180,9 +183,14 @@ public final class RocksDisk implements Disk {
 
     @Override
     public Optional<String> failure() {
-        return folders.values().stream()
+        return Optional.ofNullable(failure).or(store::failure).or(() -> folders.values().stream()
                 .flatMap(folder -> folder.failure().stream())
-                .findFirst();
+                .findFirst());
+    }
+
+    /** Reports that the sync of another file in the data directory has failed. */
+    public void syncFailed(SyncFailedException cause) {
+        failure = cause.getMessage();
     }
 
     /**
@@ -219,7 +227,7 @@ public final class RocksDisk implements Disk {
             syncs.close();
             // An interrupt would close the channels that the last syncs and the seal need.
             interrupted = Thread.interrupted();
-            boolean healthy = seal && store.healthy() && failure().isEmpty() && identityIntact();
+            boolean healthy = seal && failure().isEmpty() && identityIntact();
             for (FileSlots open : slots.values()) {
                 healthy &= open.healthy();
                 open.close();

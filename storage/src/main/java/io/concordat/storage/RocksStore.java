@@ -10,6 +10,7 @@ import io.concordat.storage.internal.FileLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -93,7 +94,8 @@ final class RocksStore implements FileLog {
         if (reason.contains("unsupported format_version")) {
             reason += ". The data may be intact, and written by a newer RocksDB than this program's "
                     + RocksDB.rocksdbVersion()
-                    + ": check whether another dependency, such as Kafka Streams, brings an older rocksdbjni";
+                    + ": check whether another dependency, such as Kafka Streams, brings an older rocksdbjni."
+                    + " If so, declare org.rocksdb:rocksdbjni 11.8.1 or newer as a dependency of the program";
         }
         return new StorageException(ErrorCode.STORAGE_FAILED, directory + " cannot be opened: " + reason, e);
     }
@@ -220,7 +222,7 @@ final class RocksStore implements FileLog {
 
     @Override
     public void reclaim(Runnable settled) {
-        if (healthy() && !tuning.readOnly()) {
+        if (failure == null && !tuning.readOnly()) {
             cleaner.request(settled);
         }
     }
@@ -239,8 +241,20 @@ final class RocksStore implements FileLog {
     }
 
     @Override
-    public boolean healthy() {
-        return failure == null;
+    public Optional<String> failure() {
+        Lock open = closing.readLock();
+        open.lock();
+        try {
+            // RocksDB itself reports a failed flush or compaction only to the next write.
+            if (!closed && failure == null && db.getLongProperty("rocksdb.background-errors") > 0) {
+                failure = "RocksDB could not write or sync a table; the file data/log/LOG names the cause";
+            }
+        } catch (RocksDBException e) {
+            failure = "RocksDB does not report its state: " + e.getMessage();
+        } finally {
+            open.unlock();
+        }
+        return Optional.ofNullable(failure);
     }
 
     @Override
@@ -278,6 +292,9 @@ final class RocksStore implements FileLog {
         private static final long MEMTABLE_BLOCK_BYTES = 256 << 10;
 
         private static final long TABLE_BYTES = 32 << 20;
+
+        /** A program may bring an older RocksDB, which cannot read the default format of a newer one. */
+        private static final int TABLE_FORMAT = 5;
 
         private static final long WAL_BYTES = 192 << 20;
         private static final long CACHE_BYTES = 16 << 20;
@@ -326,7 +343,9 @@ final class RocksStore implements FileLog {
                     .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                     .setMaxLogFileSize(4 << 20)
                     .setKeepLogFileNum(2)
-                    .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache));
+                    .setTableFormatConfig(new BlockBasedTableConfig()
+                            .setFormatVersion(TABLE_FORMAT)
+                            .setBlockCache(cache));
             if (logs != null) {
                 // Without a limit, RocksDB opens a fully compacted store in a mode whose get misses every value in a
                 // blob file (facebook/rocksdb#12503).

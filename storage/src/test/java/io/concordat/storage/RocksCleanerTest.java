@@ -8,9 +8,11 @@ import io.concordat.engine.disk.Completion.Awaited;
 import io.concordat.engine.disk.KeyValueStore.Change;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -82,6 +84,24 @@ class RocksCleanerTest {
 
         try (RocksStore store = RocksStore.openReadOnly(log, home)) {
             assertThat(store.get(key(1))).isEqualTo(value);
+        }
+    }
+
+    @Test
+    void aTableThatCannotBeWrittenFailsAnIdleStore(@TempDir Path home) throws Exception {
+        Path log = home.resolve("log");
+        try (RocksStore store = RocksStore.open(log, false)) {
+            write(store, new Change.Put(key(1), key(1)));
+            assertThat(store.failure()).isEmpty();
+            for (int number = 1; number < 50; number++) {
+                Files.createDirectory(log.resolve(String.format(Locale.ROOT, "%06d.sst", number)));
+            }
+            store.reclaim(() -> {});
+            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+            while (store.healthy() && System.nanoTime() - deadline < 0) {
+                Thread.yield();
+            }
+            assertThat(store.failure().orElseThrow()).contains("could not write or sync a table");
         }
     }
 }

@@ -65,7 +65,7 @@ public final class PartialFile implements Closeable {
         try (FileChannel channel = open(access)) {
             unpublished = true;
             content.writeTo(Channels.newOutputStream(channel));
-            channel.force(true);
+            PortableFiles.sync(channel, file);
         }
     }
 

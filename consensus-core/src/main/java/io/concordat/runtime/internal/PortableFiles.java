@@ -1,6 +1,8 @@
 package io.concordat.runtime.internal;
 
 import java.io.IOException;
+import java.io.SyncFailedException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -49,8 +51,27 @@ public final class PortableFiles {
             // Windows syncs only files that are open for writing.
             StandardOpenOption access = posix ? StandardOpenOption.READ : StandardOpenOption.WRITE;
             try (FileChannel channel = onceClosed(path, () -> FileChannel.open(path, access))) {
-                channel.force(true);
+                sync(channel, path);
             }
+        }
+    }
+
+    /**
+     * Syncs the open file {@code path}.
+     *
+     * @throws SyncFailedException if the disk has reported a loss. A second try would succeed on pages that the kernel
+     *     has already dropped
+     */
+    static void sync(FileChannel channel, Path path) throws IOException {
+        try {
+            channel.force(true);
+        } catch (ClosedChannelException interrupted) {
+            throw interrupted;
+        } catch (IOException e) {
+            SyncFailedException failed =
+                    new SyncFailedException("a sync of " + path + " has failed: " + e.getMessage());
+            failed.initCause(e);
+            throw failed;
         }
     }
 

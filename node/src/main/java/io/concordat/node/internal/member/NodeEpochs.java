@@ -30,7 +30,9 @@ import io.concordat.node.internal.code.IneffectiveSettings;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.meters.NodeGauge;
 import io.concordat.remote.Protocols;
+import io.concordat.storage.RocksDisk;
 import java.io.IOException;
+import java.io.SyncFailedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -255,7 +257,12 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
             if (closed) {
                 throw new IOException("the node is closed");
             }
-            return parts.keys().unused(known, parts.self()).publicKey();
+            try {
+                return parts.keys().unused(known, parts.self()).publicKey();
+            } catch (SyncFailedException e) {
+                stopNode(e);
+                throw e;
+            }
         }
     }
 
@@ -329,6 +336,8 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
                 if (!closed) {
                     write.run();
                 }
+            } catch (SyncFailedException e) {
+                stopNode(e);
             } catch (IOException e) {
                 LOG.warn(
                         "The files of epoch {} cannot be written: {}. The node continues, and tries again at the next"
@@ -336,6 +345,13 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
                         known.epoch(),
                         FileErrors.describe(e));
             }
+        }
+    }
+
+    /** The engine watches the disk. Only a node with a real disk has files to sync. */
+    private void stopNode(SyncFailedException cause) {
+        if (parts.disk() instanceof RocksDisk disk) {
+            disk.syncFailed(cause);
         }
     }
 

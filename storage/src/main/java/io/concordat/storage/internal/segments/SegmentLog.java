@@ -5,6 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,6 +165,10 @@ final class SegmentLog implements Closeable {
         if (failure == null) {
             failure = reason;
         }
+    }
+
+    Optional<String> failure() {
+        return Optional.ofNullable(failure);
     }
 
     boolean healthy() {

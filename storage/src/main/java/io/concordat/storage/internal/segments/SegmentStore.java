@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -116,8 +117,8 @@ public final class SegmentStore implements FileLog {
     }
 
     @Override
-    public boolean healthy() {
-        return log.healthy();
+    public Optional<String> failure() {
+        return log.failure();
     }
 
     /** Closes a store that was filled from another one. No start will take a part of the copy for a torn end. */
