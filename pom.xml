@@ -69,6 +69,8 @@
     <tomlj.version>2.2.0</tomlj.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.0</jackson.version>
+    <!-- What a program gets that manages no version. It runs with every later jackson-core. -->
+    <jackson.cbor.version>2.18.13</jackson.cbor.version>
     <grpc.version>1.85.1</grpc.version>
     <gson.version>2.15.0</gson.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -93,9 +95,10 @@
     <test.groups />
     <test.nightly>false</test.nightly>
     <test.sizes />
-    <!-- Error Prone's errors and NullAway fail every build. Its warnings take a minute; the profile "lint" computes them. -->
+    <!-- Error Prone's errors and NullAway fail every build with tests. Its warnings take a minute; the profile "lint" computes them. -->
     <source.warnings>-XepDisableAllWarnings</source.warnings>
-    <main.source.checks>-Xplugin:ErrorProne ${foreign.checks} ${source.warnings} -XepExcludedPaths:.*/target/generated-sources/.* -Xep:DefaultLocale:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.concordat -XepOpt:NullAway:UnannotatedSubPackages=io.concordat.*[.]wire</main.source.checks>
+    <main.source.checks>${error.prone}</main.source.checks>
+    <error.prone>-Xplugin:ErrorProne ${foreign.checks} ${source.warnings} -XepExcludedPaths:.*/target/generated-sources/.* -Xep:DefaultLocale:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.concordat -XepOpt:NullAway:UnannotatedSubPackages=io.concordat.*[.]wire</error.prone>
     <!-- Error Prone starts anew for each compilation, which takes seconds. It checks the tests in the profile "lint". -->
     <test.source.checks>-proc:none</test.source.checks>
     <test.excluded.groups>nightly</test.excluded.groups>
@@ -526,6 +529,29 @@
     </plugins>
   </build>
   <profiles>
+    <!-- Error Prone and the formatter use internals of javac, which each JDK may change. Installing must not need them. -->
+    <profile>
+      <id>no-source-checks-without-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <main.source.checks>-proc:none</main.source.checks>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>no-source-checks-on-an-untried-jdk</id>
+      <activation>
+        <jdk>[26,)</jdk>
+      </activation>
+      <properties>
+        <main.source.checks>-proc:none</main.source.checks>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
     <!-- They take minutes, so only "mvn install -DskipTests" and the profile "release" build them. -->
     <profile>
       <id>sources-and-javadoc</id>
@@ -598,6 +624,8 @@
     <profile>
       <id>lint</id>
       <properties>
+        <main.source.checks>${error.prone}</main.source.checks>
+        <spotless.check.skip>false</spotless.check.skip>
         <source.warnings>-Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:InlineMeSuggester:OFF -Xep:DefaultLocale:WARN</source.warnings>
         <test.source.checks>-Xplugin:ErrorProne ${foreign.checks} ${source.warnings} -Xep:NullAway:OFF</test.source.checks>
       </properties>

@@ -83,10 +83,11 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
+    <!-- For a program's own state machines, which "recover" runs. -->
     <dependency>
       <groupId>io.concordat</groupId>
       <artifactId>concordat-records</artifactId>
-      <scope>test</scope>
+      <scope>runtime</scope>
     </dependency>
     <!-- Resolves Knossos. Jars of this scope are packed into ours as resources, and stay off the class path. -->
     <dependency>

@@ -13,7 +13,7 @@
   <version>1</version>
   <properties>
     <!-- The version that Spring Boot chooses has security advisories. -->
-    <netty.version>4.1.137.Final</netty.version>
+    <netty.version>4.1.141.Final</netty.version>
   </properties>
   <dependencyManagement>
     <dependencies>

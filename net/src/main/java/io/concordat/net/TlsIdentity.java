@@ -169,7 +169,10 @@ public final class TlsIdentity {
     }
 
     private static IllegalStateException unavailable(Exception cause) {
-        return new IllegalStateException("TLS 1.3 with Ed25519 is not available: " + cause.getMessage(), cause);
+        return new IllegalStateException(
+                "TLS 1.3 with Ed25519 is not available: " + cause.getMessage()
+                        + ". Before Java 22, a runtime made with jlink needs the module jdk.crypto.ec",
+                cause);
     }
 
     /**

@@ -19,6 +19,10 @@ import java.util.Locale;
 
 /** Configures Jackson. This package uses what Jackson 2.14 offers, because the host program chooses the version. */
 final class Mappers {
+    static {
+        JacksonJars.warnOfClash();
+    }
+
     private Mappers() {}
 
     static ObjectMapper create(Class<?> root, Form form, MachineVersion version) {

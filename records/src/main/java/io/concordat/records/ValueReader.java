@@ -8,6 +8,7 @@ import io.concordat.api.Codec;
 import io.concordat.bytes.Bytes;
 import io.concordat.records.internal.cbor.IrregularInput;
 import io.concordat.records.internal.cbor.RegularCbor;
+import io.concordat.records.internal.legacy.FourthRevisionInput;
 import io.concordat.records.internal.legacy.ThirdRevisionInput;
 import io.concordat.runtime.internal.OldRevisionCall;
 import java.io.IOException;
@@ -50,7 +51,8 @@ final class ValueReader<T> {
                     plain.readerFor(type),
                     old.revision() <= ThirdRevisionInput.REVISION
                             ? new ThirdRevisionInput(bytes)::open
-                            : factory -> parser(factory, bytes));
+                            : factory -> parser(
+                                    factory, JacksonJars.hasDefaultCbor() ? FourthRevisionInput.of(bytes) : bytes));
         }
     }
 

@@ -135,7 +135,9 @@ public final class ServiceCatalog {
         ServiceProvider provider = providers.get(name);
         if (provider == null) {
             throw new IllegalArgumentException(
-                    "no service \"" + name + "\" on the class path; there are " + providers.keySet());
+                    "no service \"" + name + "\" on the class path; there are " + providers.keySet()
+                            + ". A merged jar must merge META-INF/services,"
+                            + " as Shade's ServicesResourceTransformer does");
         }
         return provider;
     }

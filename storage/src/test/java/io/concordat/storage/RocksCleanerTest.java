@@ -99,7 +99,7 @@ class RocksCleanerTest {
             store.reclaim(() -> {});
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
             while (store.healthy() && System.nanoTime() - deadline < 0) {
-                Thread.yield();
+                Thread.onSpinWait();
             }
             assertThat(store.failure().orElseThrow()).contains("could not write or sync a table");
         }

@@ -20,7 +20,13 @@ public final class Logs {
     private Logs() {}
 
     public static Logger of(Class<?> owner) {
-        return new MutingLogger(LoggerFactory.getLogger(owner));
+        Logger target = LoggerFactory.getLogger(owner);
+        try {
+            return new MutingLogger(target);
+        } catch (NoClassDefFoundError e) {
+            // Many libraries still bring SLF4J 1.7, which lacks the superclass. Then the simulator is not muted.
+            return target;
+        }
     }
 
     /** Runs {@code work} and drops what it logs on this thread. Other threads log as before. */

@@ -40,6 +40,7 @@ record SocketKind(
         Class<? extends Channel> client,
         Map<ChannelOption<Integer>, Integer> keepAlive) {
     private static final Logger LOG = LoggerFactory.getLogger(SocketKind.class);
+    private static final NettyJars JARS = NettyJars.inspect(SocketKind.class.getClassLoader());
     private static final int IDLE_SECONDS = 5;
     private static final int PROBE_SECONDS = 2;
     private static final int PROBES = 3;
@@ -53,7 +54,9 @@ record SocketKind(
                 "Netty 4.1.101 or newer");
         try {
             // A program that brings another Netty without its epoll artifacts leaves those at our version.
-            if (Objects.equals(version(Epoll.class), version(Channel.class)) && Epoll.isAvailable()) {
+            if (Objects.equals(version(Epoll.class), version(Channel.class))
+                    && JARS.epollHasOneVersion()
+                    && Epoll.isAvailable()) {
                 return epoll();
             }
         } catch (LinkageError e) {
