@@ -192,7 +192,27 @@ tests:
         eval_time: 35m
         exp_alerts:
           - exp_labels: {job: concordat, group: main, severity: warning}
-            exp_annotations: {summary: "Group main keeps answering BUSY. Lower the load, or raise its limits."}
+            exp_annotations: {summary: "Group main is overloaded or slow, so clients may get BUSY. Lower the load, or repair what is slow."}
+  # Only clients refuse commands. Neither a distant group, an idle one nor a single slow member is overloaded.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_request_seconds_sum{job="concordat",node="1",group="queued"}', values: 0+540x20}
+      - {series: 'concordat_request_seconds_count{job="concordat",node="1",group="queued"}', values: 0+600x20}
+      - {series: 'concordat_request_seconds_sum{job="concordat",node="1",group="distant"}', values: 0+300x20}
+      - {series: 'concordat_request_seconds_count{job="concordat",node="1",group="distant"}', values: 0+600x20}
+      - {series: 'concordat_request_seconds_sum{job="concordat",node="1",group="idle"}', values: 0+0x20}
+      - {series: 'concordat_request_seconds_count{job="concordat",node="1",group="idle"}', values: 0+0x20}
+      - {series: 'concordat_apply_seconds_sum{job="concordat",node="1",group="executing"}', values: 0+58x20}
+      - {series: 'concordat_apply_seconds_sum{job="concordat",node="1",group="distant"}', values: 0+58x20}
+      - {series: 'concordat_apply_seconds_sum{job="concordat",node="2",group="distant"}', values: 0+9x20}
+    alert_rule_test:
+      - alertname: ConcordatOverloaded
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {job: concordat, group: queued, severity: warning}
+            exp_annotations: {summary: "Group queued is overloaded or slow, so clients may get BUSY. Lower the load, or repair what is slow."}
+          - exp_labels: {job: concordat, group: executing, severity: warning}
+            exp_annotations: {summary: "Group executing is overloaded or slow, so clients may get BUSY. Lower the load, or repair what is slow."}
   # Pods vanish: one for a restart, then for good, then all. The other cluster has shrunk on purpose.
   - interval: 1m
     input_series:

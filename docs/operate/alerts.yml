@@ -143,12 +143,16 @@ groups:
         annotations:
           summary: "A synced write of node {{ or $labels.exported_node $labels.node }} hangs. Check its disk."
 
+      # Most refusals happen in the clients. The members then have about a second of work queued, or execute all the time.
       - alert: ConcordatOverloaded
-        expr: sum by (job, group) (rate(concordat_refused_busy_total[5m])) > 1
+        expr: |
+          sum by (job, group) (rate(concordat_refused_busy_total[5m])) > 1
+            or sum by (job, group) (rate(concordat_request_seconds_sum[5m])) / sum by (job, group) (rate(concordat_request_seconds_count[5m])) > 0.75
+            or min by (job, group) (rate(concordat_apply_seconds_sum[5m])) > 0.9
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Group {{ $labels.group }} keeps answering BUSY. Lower the load, or raise its limits."
+          summary: "Group {{ $labels.group }} is overloaded or slow, so clients may get BUSY. Lower the load, or repair what is slow."
 
       - alert: ConcordatCertificateRenewalOverdue
         expr: concordat_certificate_renewal_overdue == 1
