@@ -143,7 +143,7 @@ class AllGroupsTest {
         assertThat(logs.keySet()).map(String::valueOf).containsExactlyInAnyOrder("main", "b", "a");
         assertThat((Long) ((Map<?, ?>) logs.get("a")).get("lastIndex")).isGreaterThanOrEqualTo(paid);
         assertThat(Ran.concordat("verify", stopped).out())
-                .containsPattern("group a: .epoch=[1-9]")
+                .containsPattern("group main: .epoch=[1-9]")
                 .doesNotContain("lastIndex: ");
     }
 

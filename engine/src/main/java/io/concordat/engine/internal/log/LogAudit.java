@@ -108,7 +108,7 @@ public final class LogAudit {
                 proofs.snapshot(start.snapshot().id());
             }
         }
-        return walk(setup, slots, proofs, entry -> true);
+        return walk(setup, 0, slots, proofs, entry -> true);
     }
 
     /** The configuration that the log of group 0 is in; null in epoch 0. */
@@ -166,7 +166,7 @@ public final class LogAudit {
                 proofs.snapshot(start.snapshot().id());
             }
         }
-        Report report = walk(setup, slots, proofs, entry -> {
+        Report report = walk(setup, history.epoch(), slots, proofs, entry -> {
             mustHold(group, RecordKind.BATCH, entry.index(), epochs.entry(entry));
             return entry.index() > epochs.firstIndex();
         });
@@ -181,7 +181,8 @@ public final class LogAudit {
         boolean see(LogEntry entry) throws StorageException;
     }
 
-    private static Report walk(LogSetup setup, WatermarkSlots slots, @Nullable ProofAudit proofs, EntryCheck check)
+    private static Report walk(
+            LogSetup setup, long epoch, WatermarkSlots slots, @Nullable ProofAudit proofs, EntryCheck check)
             throws StorageException {
         int group = setup.context().group();
         KeyValueStore store = setup.disk().store();
@@ -205,13 +206,7 @@ public final class LogAudit {
         }
         Recovery recovery = RecoveryDecision.judge(watermark, slots.copiedWhileRunning(), contents.tail, contents.seen);
         return new Report(
-                group,
-                setup.context().epoch(),
-                contents.firstIndex(),
-                contents.tail,
-                recovery,
-                LogContents.mark(store, group),
-                boots);
+                group, epoch, contents.firstIndex(), contents.tail, recovery, LogContents.mark(store, group), boots);
     }
 
     private static @Nullable ProofAudit proofs(
