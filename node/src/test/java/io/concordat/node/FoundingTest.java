@@ -303,6 +303,8 @@ class FoundingTest {
                 .isNotEqualTo(new Founding("pbft", lines, List.of(admin, renamed), SETTINGS).fingerprint());
         assertThatThrownBy(() -> new Founding("pbft", lines, List.of(named, renamed), SETTINGS))
                 .hasMessageContaining("two administrators");
+        assertThatThrownBy(() -> with(Map.of("admin.approvals", "2")).found(a))
+                .hasMessageContaining("number of administrators");
     }
 
     @Test

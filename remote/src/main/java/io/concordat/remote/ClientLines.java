@@ -60,8 +60,10 @@ public final class ClientLines {
     private static String prepare(Path directory, String name, boolean admin) throws IOException {
         List<String> fields = name.isEmpty() ? List.of() : List.of(checked(name));
         if (Files.isRegularFile(directory) || Files.exists(directory.resolve(NodeFile.KEY_FILE))) {
-            throw new IllegalArgumentException(
-                    directory + " is a file, or the directory of a node; nothing was touched. Name a new directory");
+            throw ConfigRefused.usage(
+                            directory + " is a file, or the directory of a node; nothing was touched",
+                            "a new directory")
+                    .asIllegalArgument();
         }
         Path file = directory.resolve(admin ? ClientFile.ADMIN : ClientFile.NAME);
         if (Files.notExists(file)) {
@@ -100,9 +102,11 @@ public final class ClientLines {
         if (!name.matches(ClientNames.CHOSEN)
                 || name.startsWith(MemberKeys.nameFor(""))
                 || name.equals(EnrolledClient.SECRET)) {
-            throw new IllegalArgumentException(
-                    "'" + name + "' cannot be the name in a line. A name has up to 63 letters, digits and . _ - @;"
-                            + " member-NAME and " + EnrolledClient.SECRET + " are reserved");
+            throw ConfigRefused.usage(
+                            "'" + name + "' cannot be the name in a line",
+                            "up to 63 letters, digits and . _ - @; member-NAME and " + EnrolledClient.SECRET
+                                    + " are reserved")
+                    .asIllegalArgument();
         }
         return name;
     }

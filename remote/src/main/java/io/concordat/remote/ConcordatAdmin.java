@@ -34,6 +34,7 @@ import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.Ed25519Key;
+import io.concordat.remote.internal.GeneratedKeys;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -247,9 +248,12 @@ public final class ConcordatAdmin implements AutoCloseable {
         return await(changes.addClient(client, timeout));
     }
 
-    /** Draws a key and enrols it. Returns the content of its {@code client.toml}, which is a secret. */
+    /**
+     * Generates a key and enrols it. Returns the content of its {@code client.toml}, which is a secret. If changes need
+     * several administrators, use {@link ClientLines} instead.
+     */
     public String addClient(String name, boolean admin) {
-        Ed25519Key key = Ed25519Key.generate(new SecureRandom());
+        Ed25519Key key = generatedKey();
         addClient(checked(() -> new EnrolledClient(name, key.publicKey(), admin)));
         return new ClientFile(key, admin).write();
     }
@@ -266,9 +270,14 @@ public final class ConcordatAdmin implements AutoCloseable {
 
     /** As {@link #addClient(String, boolean)}, for a client that has only {@code rights}. */
     public String addClient(String name, List<Right> rights) {
-        Ed25519Key key = Ed25519Key.generate(new SecureRandom());
+        Ed25519Key key = generatedKey();
         addClient(checked(() -> new EnrolledClient(name, key.publicKey(), false)), rights);
         return new ClientFile(key, false).write();
+    }
+
+    private Ed25519Key generatedKey() {
+        GeneratedKeys.requireAllowed(configuration());
+        return Ed25519Key.generate(new SecureRandom());
     }
 
     /**

@@ -86,7 +86,8 @@ public final class ClientCommands {
         String name = name(chosen, role, key);
         if (rights.given() && role == Role.admin) {
             throw CommandFailed.usage(
-                    "an administrator cannot be restricted", "--role client, or no --read and --write");
+                    "an administrator with a generated key cannot be restricted",
+                    "--role client, or no --read and --write");
         }
         Path directory = out != null ? out : unused(options.directory().resolve("clients"), name, key);
         if (role == Role.admin && PeerDirectory.holds(directory)) {

@@ -14,6 +14,7 @@ import io.concordat.files.EpochsFile;
 import io.concordat.files.OutputDirectory;
 import io.concordat.net.SecretFile;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.internal.GeneratedKeys;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,6 +48,7 @@ record ClientEnrolment(String name, ClientFile drawn, Path directory, List<Right
     Done run(ConcordatAdmin admin) {
         try {
             Configuration present = admin.configuration();
+            GeneratedKeys.requireAllowed(present);
             String attempt = admin.first().id().toHex() + " " + name + " ";
             boolean resumed = wasInterrupted(directory) && resumes(present, attempt);
             Bytes key = (resumed ? ClientFile.read(file()) : drawn).key().publicKey();

@@ -1,5 +1,6 @@
 package io.concordat.cli.cluster;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.cli.GroupSize;
 import io.concordat.cli.Output;
 import io.concordat.cli.ProtocolName;
@@ -87,6 +88,10 @@ public final class FoundCommand extends ResultCommand {
                     + " If no party has founded yet, prepare a new directory instead.");
         }
         String result = dryRun ? "checked" : nameOf(outcome);
+        if (admins.size() > 1 && !settings.containsKey(Threshold.KEY)) {
+            Output.say("note: each administrator can change the cluster alone. To require several, give --set "
+                    + Threshold.KEY + "=K.");
+        }
         String advice = GroupSize.advice(protocol, lines.size());
         if (!advice.isEmpty()) {
             Output.say("note: " + advice + ".");

@@ -5,14 +5,18 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.ClientNames;
 import io.concordat.change.internal.ConfigurationEntries;
 import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.RightsTable;
 import io.concordat.change.internal.Succession;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A configuration in words, by subject. A hostile administrator may have written it, so no two contents have the same
@@ -69,10 +73,22 @@ public final class ConfigurationFacts {
         String power = Invitation.of(client)
                 .map(invitation -> invitation.hasJoined()
                         ? ", may make node " + invitation.node() + " a voter without further approval"
+                                + laterName(invitation.node())
                         : ", a token whose holder becomes node " + invitation.node())
                 .orElse("");
         return (client.admin() ? "administrator" : "client") + named(client.name()) + power + ", "
                 + rightsOf(client.key());
+    }
+
+    /** No administrator is asked again when the promotion passes this name on. */
+    private String laterName(int node) {
+        return Stream.of(configuration.roster().member(node), Succession.predecessor(configuration.roster(), node))
+                .flatMap(Optional::stream)
+                .map(ClusterMember::name)
+                .filter(name -> !name.isEmpty() && configuration.revision() >= ClientNames.REVISION)
+                .findFirst()
+                .map(name -> " and then takes the name " + quoted(MemberKeys.nameFor(name)))
+                .orElse("");
     }
 
     private String rightsOf(Bytes key) {

@@ -6,6 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
+import io.concordat.change.ConfigurationDifference;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Right;
 import io.concordat.change.Roster;
@@ -106,6 +107,8 @@ class KeyInheritanceTest {
         Invitation right = new Invitation(2, 0, true);
 
         assertThat(identity(joined(invited(7)))).isEmpty();
+        assertThat(ConfigurationDifference.between(invited(7), joined(invited(7))))
+                .anyMatch(line -> line.contains("then takes the name 'member-d'"));
         assertThat(identity(right.promoted(joined(invited(7)).next()))).contains("member-d");
         assertThat(right.promoted(joined(invited(6)).next()).clients()).containsExactly(Invitation.ofNode(2, HEIR));
     }

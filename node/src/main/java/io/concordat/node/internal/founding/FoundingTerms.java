@@ -191,6 +191,7 @@ public final class FoundingTerms {
                         initial.agreed())
                 .withNames(names)
                 .withRevision(Revisions.NEWEST);
+        ConfigurationChecks.ofApprovals(first.settings(), administrators.size());
         ConfigurationChecks.ofPriorities(first.settings(), first.roster());
         ConfigurationChecks.ofProtocol(protocol, first.genesis(), first.settings());
         return first;
