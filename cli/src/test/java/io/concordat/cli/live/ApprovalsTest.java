@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of the administrators a, b and c must approve. The tests share one cluster, and build on each other. */
+/** Two of the administrators a, b and c must approve. The tests share one cluster, which the last two take apart. */
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ApprovalsTest {
@@ -31,6 +31,7 @@ class ApprovalsTest {
     static Path home;
 
     private static TestCluster cluster;
+    private static String invite;
 
     @BeforeAll
     static void start() throws Exception {
@@ -38,6 +39,11 @@ class ApprovalsTest {
         as("a", "client add --role admin --name b --out " + home.resolve("b")).exits(0);
         as("a", "client add --role admin --name c --out " + home.resolve("c")).exits(0);
         as("a", "client add --name shop --out " + home.resolve("shop")).exits(0);
+        invite = "member add --host 127.0.0.1 --base-port " + PortAllocator.freeRun(10);
+        as("a", invite).exits(0);
+        assertThat(as("a", "change ls").exits(0).out()).isEmpty();
+        as("a", "config set admin.approvals 4").exits(2);
+        assertThat(as("a", "config set admin.approvals 2").exits(0).err()).contains("raft trusts every member");
     }
 
     @AfterAll
@@ -61,12 +67,7 @@ class ApprovalsTest {
 
     @Test
     @Order(1)
-    void raisingTheThresholdVoidsTokens() {
-        String invite = "member add --host 127.0.0.1 --base-port " + PortAllocator.freeRun(10);
-        as("a", invite).exits(0);
-        assertThat(as("a", "change ls").exits(0).out()).isEmpty();
-        as("a", "config set admin.approvals 4").exits(2);
-        assertThat(as("a", "config set admin.approvals 2").exits(0).err()).contains("raft trusts every member");
+    void raisingTheThresholdHasVoidedTheToken() {
         assertThat(as("a", "member ls").exits(0).objects()).hasSize(1);
         assertThat(as("a", "client ls").exits(0).out()).doesNotContain("join node");
         as("a", invite).exits(2);
@@ -110,7 +111,7 @@ class ApprovalsTest {
             b.approve(b.pendingChanges().get(0).digest());
         }
         try (ConcordatClient c = ConcordatClient.connect(home.resolve("c/admin.toml"))) {
-            assertThatThrownBy(() -> c.counters().add("x", 1).join()).hasMessageContaining("no right to write");
+            assertThat(c.counters().add("x", 1).join().toString()).contains("no right to write");
         }
         assertThat(as("c", "backup " + home.resolve("refused")).exits(8).err()).contains("read the whole group");
         as("b", "backup " + home.resolve("saved")).exits(0);

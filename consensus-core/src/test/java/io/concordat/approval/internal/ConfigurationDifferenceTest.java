@@ -62,8 +62,10 @@ class ConfigurationDifferenceTest {
             byte[] bytes = original.encode().toArray();
             bytes[bit / 8] ^= (byte) (1 << (bit % 8));
             try {
-                valid.add(Configuration.decode(Bytes.wrap(bytes)));
-            } catch (MalformedException e) {
+                Configuration variant = Configuration.decode(Bytes.wrap(bytes));
+                Threshold.of(variant.settings());
+                valid.add(variant);
+            } catch (MalformedException | IllegalArgumentException e) {
                 // No member would accept it.
             }
         }

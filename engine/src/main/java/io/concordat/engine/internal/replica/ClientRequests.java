@@ -22,6 +22,7 @@ import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.wire.ClientWire;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
@@ -40,6 +41,7 @@ final class ClientRequests implements Admission.Owner {
     private final ReplicaContext context;
     private final Ticker ticker;
     private final Handlers to;
+    private final UnseatingLimit moves;
     /** Confined to the loop. */
     private boolean left;
 
@@ -57,6 +59,8 @@ final class ClientRequests implements Admission.Owner {
         this.context = context;
         this.ticker = ticker;
         this.to = handlers;
+        this.moves = new UnseatingLimit(
+                context.setup().settings(), context.history().roster().voters().size());
     }
 
     @Override
@@ -164,7 +168,12 @@ final class ClientRequests implements Admission.Owner {
             from.send(context.frames().adminReply(id, role().leader(), outcome));
         };
         replica.postHere(
-                () -> onLoop.accept(answer),
+                () -> {
+                    Optional<AdminRequest.Outcome> refusal = asked instanceof AdminRequest.TakeSnapshot
+                            ? Optional.empty()
+                            : moves.refusal(from.clientKey(), context.now());
+                    refusal.ifPresentOrElse(answer, () -> onLoop.accept(answer));
+                },
                 () -> answer.accept(new AdminRequest.Outcome.Refused(ErrorCode.NOT_LEADER, "")));
     }
 

@@ -1,8 +1,10 @@
 package io.concordat.simulation.internal.clients;
 
 import io.concordat.change.Configuration;
+import io.concordat.client.ApprovalsNeeded;
 import io.concordat.client.ClusterChanges;
 import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.Futures;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
@@ -12,7 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** A machine on which an administrator runs {@link ClusterChanges}. As on the command line, each is a new process. */
+/**
+ * A machine on which an administrator runs {@link ClusterChanges}. As on the command line, each is a new process. If
+ * a change needs further approvals, the other correct administrators give them there, one after the other.
+ */
 public final class SimulatedAdministrator {
     private final SimulatedCluster cluster;
     private final int machine;
@@ -38,32 +43,61 @@ public final class SimulatedAdministrator {
 
     /** {@code edit} gets the present configuration with the number of the next epoch. */
     public CompletableFuture<Configuration> change(UnaryOperator<Configuration> edit, Duration timeout) {
-        return run(changes -> changes.change(
-                next -> {
-                    Configuration edited = edit.apply(next);
-                    cluster.decisions.asked((present, decided) -> decided.equals(edited));
-                    return edited;
-                },
-                timeout));
+        return run(
+                timeout,
+                changes -> changes.change(
+                        next -> {
+                            Configuration edited = edit.apply(next);
+                            cluster.decisions.asked(key(0).publicKey(), (present, decided) -> decided.equals(edited));
+                            return edited;
+                        },
+                        timeout));
     }
 
     public CompletableFuture<Configuration> renew(Duration timeout) {
-        cluster.decisions.asked((present, decided) -> decided.equals(present.next()));
-        return run(changes -> changes.renew(timeout));
+        cluster.decisions.asked(key(0).publicKey(), (present, decided) -> decided.equals(present.next()));
+        return run(timeout, changes -> changes.renew(timeout));
     }
 
     public CompletableFuture<Configuration> rotateKey(int node, Duration timeout) {
-        cluster.decisions.asked((present, decided) -> decided.roster()
+        cluster.decisions.asked(key(0).publicKey(), (present, decided) -> decided.roster()
                 .member(node)
                 .filter(member -> decided.equals(present.next().withMember(member)))
                 .isPresent());
-        return run(changes -> changes.rotateKey(node, timeout));
+        return run(timeout, changes -> changes.rotateKey(node, timeout));
     }
 
-    private CompletableFuture<Configuration> run(Function<ClusterChanges, CompletableFuture<Configuration>> command) {
+    private Signer key(int number) {
+        return cluster.plan.signatures.signer(cluster.machines.administratorKey(number));
+    }
+
+    private CompletableFuture<Configuration> run(
+            Duration timeout, Function<ClusterChanges, CompletableFuture<Configuration>> command) {
+        return withApprovals(runAs(key(0), command), 1, timeout);
+    }
+
+    /** Each key has a second turn, because a member forgets approvals when it restarts. */
+    private CompletableFuture<Configuration> withApprovals(
+            CompletableFuture<Configuration> asked, int turn, Duration timeout) {
+        return asked.exceptionallyCompose(failure -> {
+            if (!(Futures.cause(failure) instanceof ApprovalsNeeded waiting)
+                    || turn >= 2 * waiting.change().needed()) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            Signer approver = key(turn % waiting.change().needed());
+            Configuration next = waiting.change().next();
+            // The invariant compares configurations without their lists of epochs, which any edit drops.
+            Configuration content = next.withRevision(next.revision());
+            cluster.decisions.asked(approver.publicKey(), (present, decided) -> decided.equals(content));
+            return withApprovals(
+                    runAs(approver, changes -> changes.approve(next.digest(), timeout)), turn + 1, timeout);
+        });
+    }
+
+    private CompletableFuture<Configuration> runAs(
+            Signer key, Function<ClusterChanges, CompletableFuture<Configuration>> command) {
         kill();
         process = new Incarnation(machine, process.number() + 1, "administrator-" + machine);
-        Signer key = cluster.plan.signatures.signer(cluster.machines.administrator(0));
         ClusterClient client = cluster.newClient(process, key, SimulatedCluster.GROUP, random);
         return command.apply(ClusterChanges.through(client)).whenComplete((configuration, failure) -> {
             if (failure == null) {

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.faults;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.GroupEpochs;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Decides when administrators change the cluster, and how. Two may act at once, and each may be killed. */
 public final class ChangeFaults {
@@ -33,6 +35,7 @@ public final class ChangeFaults {
     private final GuestClient guest;
     private final HandoverCrashes crashes;
     private final HarmfulSettings harmful;
+    private final @Nullable HostileAdministrator hostile;
     private final long pace;
     private final double crashChance;
     private boolean begun;
@@ -50,6 +53,9 @@ public final class ChangeFaults {
         this.harmful = new HarmfulSettings(cluster);
         this.pace = PACES[random.below(PACES.length)] * MILLI;
         this.crashChance = CRASH_CHANCES[random.below(CRASH_CHANCES.length)];
+        this.hostile = Threshold.isJoint(cluster.first().settings())
+                ? new HostileAdministrator(cluster, random.split())
+                : null;
         int count = random.chance(0.3) ? Machines.ADMINISTRATORS : 1;
         for (int i = 0; i < count; i++) {
             administrators.add(new SimulatedAdministrator(cluster, i));
@@ -83,10 +89,17 @@ public final class ChangeFaults {
     }
 
     void begin() {
+        if (hostile != null) {
+            hostile.begin();
+        }
+        askLater();
+    }
+
+    private void askLater() {
         cluster.time.after(schedule.between(pace / 5, pace * 2), null, Activity.FAULT, () -> {
             if (!context.over()) {
                 context.next(schedule.split(), this::askAny);
-                begin();
+                askLater();
             }
         });
     }
@@ -152,6 +165,9 @@ public final class ChangeFaults {
     void end() {
         administrators.forEach(SimulatedAdministrator::kill);
         guest.stop();
+        if (hostile != null) {
+            hostile.stop();
+        }
     }
 
     /** Asks for a new epoch with the same configuration, until that has succeeded. */

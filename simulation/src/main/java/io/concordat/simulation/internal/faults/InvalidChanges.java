@@ -1,8 +1,6 @@
 package io.concordat.simulation.internal.faults;
 
-import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
-import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
@@ -18,15 +16,11 @@ import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
-import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.simulation.internal.world.SimulatedWorld;
-import io.concordat.transport.Frame;
-import io.concordat.transport.Transport.ClientDialer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -40,8 +34,7 @@ public final class InvalidChanges {
     private final SimulatedCluster cluster;
     private final RandomSource random;
     private final int machine;
-    private final Signer key;
-    private Incarnation process;
+    private final ChangeSender sender;
     private boolean stopped;
 
     private enum Flaw {
@@ -62,8 +55,8 @@ public final class InvalidChanges {
         this.cluster = cluster;
         this.random = new SeededRandom(seed ^ OWN_SEED);
         this.machine = cluster.machines.administrator(0);
-        this.key = cluster.plan.signatures.signer(machine);
-        this.process = new Incarnation(machine, 0, "careless-administrator");
+        this.sender =
+                new ChangeSender(cluster, cluster.plan.signatures.signer(machine), "careless-administrator", random);
     }
 
     public void begin() {
@@ -80,12 +73,7 @@ public final class InvalidChanges {
 
     public void stop() {
         stopped = true;
-        disconnect();
-    }
-
-    private void disconnect() {
-        process.end();
-        cluster.network.clientGone(process);
+        sender.disconnect();
     }
 
     /** The certificate is real, but the change is none of that group's. */
@@ -95,7 +83,7 @@ public final class InvalidChanges {
         newest.groups().stream()
                 .filter(group -> newest.epochOf(group.id()) < newest.epoch() && random.chance(0.3))
                 .findFirst()
-                .ifPresent(group -> send(
+                .ifPresent(group -> sender.send(
                         group.id(),
                         new Change.Adoption(history.into(history.epoch()), newest).encode(),
                         history.into(history.epoch()).handover().ready().keySet()));
@@ -121,7 +109,7 @@ public final class InvalidChanges {
         }
         if (voters.size() == present.roster().voters().size()) {
             cluster.tracer.line(machine, "change", "invalid, " + flaw + ", for group " + group);
-            send(group, change(flaw, group, present, voters), voters.keySet());
+            sender.send(group, change(flaw, group, present, voters), voters.keySet());
         }
     }
 
@@ -175,29 +163,5 @@ public final class InvalidChanges {
                 .forEach(
                         voter -> signatures.put(voter.getKey(), voter.getValue().sign(handover.signedBytes())));
         return new Change.Adoption(new HandoverCertificate(handover, signatures), next).encode();
-    }
-
-    /** The answers are ignored. */
-    private void send(int group, Bytes change, Set<Integer> voters) {
-        Bytes session =
-                new ByteWriter(16).u64(random.nextLong()).u64(random.nextLong()).toBytes();
-        Bundle bundle = Bundle.change(
-                new Bundle.Identity(cluster.context.cluster(), group, session, key.publicKey()), change, key::sign);
-        Frame frame = Frame.of(Frame.Kind.BUNDLE, group, Bytes.EMPTY, bundle.encoded());
-        disconnect();
-        process = new Incarnation(machine, process.number() + 1, "careless-administrator");
-        ClientDialer dialer = cluster.network.dialer(machine, process, key.publicKey());
-        voters.forEach(node -> dialer.dial(node, new ClientDialer.Listener() {
-            @Override
-            public void opened(ClientDialer.Link link) {
-                link.send(frame);
-            }
-
-            @Override
-            public void received(Frame answer) {}
-
-            @Override
-            public void closed(String code, String message) {}
-        }));
     }
 }

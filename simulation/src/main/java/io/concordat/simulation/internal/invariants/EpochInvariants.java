@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.invariants;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
@@ -42,10 +43,12 @@ public final class EpochInvariants {
     /** From epoch 1 on. */
     private final List<Configuration> decided = new ArrayList<>();
 
-    private final List<BiPredicate<Configuration, Configuration>> requests = new ArrayList<>();
+    private final List<Request> requests = new ArrayList<>();
     private final TreeMap<Integer, Group> groups = new TreeMap<>();
     /** Only looked up. */
     private final Set<Bytes> laterClients = new HashSet<>();
+
+    private record Request(Bytes key, BiPredicate<Configuration, Configuration> matches) {}
 
     private static final class Group {
         final TreeMap<Long, End> ends = new TreeMap<>();
@@ -143,8 +146,8 @@ public final class EpochInvariants {
     }
 
     /** An administrator asks for a change. {@code matches} gets a configuration and its successor. */
-    public void asked(BiPredicate<Configuration, Configuration> matches) {
-        requests.add(matches);
+    public void asked(Bytes key, BiPredicate<Configuration, Configuration> matches) {
+        requests.add(new Request(key, matches));
     }
 
     /** The protocol of a correct replica has committed {@code entry}. Returns whether that has ended the epoch now. */
@@ -234,10 +237,15 @@ public final class EpochInvariants {
         Configuration present = newest();
         // Any edit drops the list of epochs, which the administrator has not asked for.
         Configuration content = next.withRevision(next.revision());
+        long askers = present.membership().adminKeys().stream()
+                .filter(key -> requests.stream()
+                        .anyMatch(request -> request.key.equals(key) && request.matches.test(present, content)))
+                .count();
+        int needed = Integer.parseInt(present.settings().text(Threshold.KEY, "1"));
         checks.require(
-                requests.stream().anyMatch(request -> request.test(present, content)),
+                askers >= needed,
                 "change-was-asked-for",
-                () -> "no administrator has asked for " + next);
+                () -> askers + " of " + needed + " necessary administrators have asked for " + next);
         present.groups().stream()
                 .filter(other -> !next.hasRemoved(other.id()))
                 .forEach(other -> checks.require(

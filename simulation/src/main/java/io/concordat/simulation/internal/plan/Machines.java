@@ -63,6 +63,11 @@ public record Machines(int nodes, int clients, int groups, int others) {
         return hostile() + Math.max(GROUPS, groups);
     }
 
+    /** With a threshold of k, the keys 0 to k - 1 are those of correct administrators, and key k is hostile. */
+    public long administratorKey(int number) {
+        return key(administrator(0), number);
+    }
+
     public int administrator(int number) {
         return guest() + 1 + number;
     }

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.plan;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.change.internal.Revisions;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
@@ -42,7 +43,7 @@ public record SeededChanges(
                 kinds,
                 plan.oneElectionTurn ? GROUPS_WITH_ONE_TURN : random.chance(withSecondGroup) ? 2 : 1,
                 random.chance(0.4),
-                kinds.contains(ChangeKind.NEW_VERSION) && random.chance(0.5)
+                kinds.contains(ChangeKind.NEW_VERSION) && random.chance(0.5) && !Threshold.isJoint(plan.settings)
                         ? Revisions.OLDEST + random.below(Revisions.NEWEST - Revisions.OLDEST)
                         : Revisions.NEWEST,
                 allowed.contains(ChangeKind.ADD_GROUP) && random.chance(0.9)

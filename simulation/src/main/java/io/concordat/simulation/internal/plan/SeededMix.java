@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.plan;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;
@@ -51,6 +52,9 @@ public final class SeededMix {
         }
         plan.leaderTasks |= plan.load == null && random.chance(0.4) && plan.hasBuiltInProtocol();
         plan.priorities |= plan.load == null && random.chance(0.3) && plan.hasBuiltInProtocol();
+        if (plan.load == null && plan.hasBuiltInProtocol() && !plan.changes.isEmpty() && random.chance(0.2)) {
+            settings.put(Threshold.KEY, random.chance(0.7) ? "2" : "3");
+        }
         plan.mix += "limiter=" + plan.limiter + " invalidChanges=" + plan.invalidChanges + " oneElectionTurn="
                 + plan.oneElectionTurn + " lateRollbacks=" + plan.lateRollbacks + " listeners=" + plan.listeners
                 + " staleReads=" + plan.staleReads + " leaderTasks=" + plan.leaderTasks + " priorities="

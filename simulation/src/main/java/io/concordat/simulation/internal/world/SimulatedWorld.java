@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.world;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
@@ -118,7 +119,10 @@ public abstract class SimulatedWorld implements VirtualTime.Observer {
             clients.add(new EnrolledClient("", plan.signatures.keyOf(machines.hostile()), false));
         }
         if (changes.any()) {
-            clients.add(new EnrolledClient("", plan.signatures.keyOf(machines.administrator(0)), true));
+            int administrators = Threshold.isJoint(settings) ? Threshold.of(settings) + 1 : 1;
+            for (int number = 0; number < administrators; number++) {
+                clients.add(new EnrolledClient("", plan.signatures.keyOf(machines.administratorKey(number)), true));
+            }
         }
         return Configuration.first(
                 new Roster(plan.protocol.name(), members),

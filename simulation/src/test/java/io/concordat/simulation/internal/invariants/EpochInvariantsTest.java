@@ -75,7 +75,7 @@ class EpochInvariantsTest {
 
     /** Ends epoch 0 of group 0 at index 5. */
     private LogEntry end() {
-        epochs.asked((present, next) -> true);
+        epochs.asked(ADMIN.publicKey(), (present, next) -> true);
         LogEntry last = change(5, FIRST.next(), TIME, NODE);
         assertThat(epochs.committed(0, 0, last)).isTrue();
         return last;
