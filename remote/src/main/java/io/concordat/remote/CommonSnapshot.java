@@ -61,6 +61,8 @@ final class CommonSnapshot {
         /** Its last answer has named an epoch that the client was still fetching. It needs no further snapshot. */
         boolean ahead;
 
+        boolean refusesKey;
+
         long sessionIndex;
         int rounds;
         List<SnapshotId> offers = List.of();
@@ -150,6 +152,13 @@ final class CommonSnapshot {
                             + voter.offers.stream().map(SnapshotId::index).toList();
         } catch (ClientException | MalformedException e) {
             voter.state = String.valueOf(e.getMessage());
+            voter.refusesKey = e instanceof ClientException refusal && refusal.code() == ErrorCode.WRONG_IDENTITY;
+            if (voters.stream().filter(each -> each.refusesKey).count()
+                    >= configuration.roster().oneCorrect()) {
+                throw new ClientException(
+                        ErrorCode.WRONG_IDENTITY,
+                        "node " + voter.node + ": " + voter.state.replaceFirst("^WRONG_IDENTITY: ", ""));
+            }
         }
     }
 
