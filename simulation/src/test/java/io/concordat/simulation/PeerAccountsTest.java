@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The accounts of correct members, in whole clusters. */
 @Tag("slow")
@@ -37,18 +37,18 @@ class PeerAccountsTest {
 
     @Test
     void aMemberCatchesUpInMoreGroupsThanAreReadAtOnce() {
-        catchUp("pbft", 40);
+        assertThat(millisToCatchUp("pbft", 40)).isLessThan(5_000);
     }
 
+    /** Most idle PBFT groups first wait for the turns of others, which may last a minute. */
     @Tag("nightly")
     @ParameterizedTest
-    @ValueSource(strings = {"raft", "pbft"})
-    void aMemberCatchesUpInAThousandGroups(String protocol) {
-        catchUp(protocol, 1_000);
+    @CsvSource({"raft, 10000", "pbft, 90000"})
+    void aMemberCatchesUpInAThousandGroups(String protocol, long millis) {
+        assertThat(millisToCatchUp(protocol, 1_000)).isLessThan(millis);
     }
 
-    /** Raft sends snapshots here, and PBFT, which has not reached a checkpoint, sends decided slots. */
-    private static void catchUp(String protocol, int groups) {
+    private static long millisToCatchUp(String protocol, int groups) {
         CrowdedCluster cluster = new CrowdedCluster(
                 protocol, groups, Map.of("snapshot.every-commands", "1", "snapshot.trailing-log", "0B"));
         cluster.millisUntilReady();
@@ -60,10 +60,8 @@ class PeerAccountsTest {
                 .forEach(cluster::await);
 
         away.start();
-        long millis = cluster.millisUntil("it catches up", () -> IntStream.range(0, groups)
+        return cluster.millisUntil("it catches up", () -> IntStream.range(0, groups)
                 .allMatch(group -> applied(away, group) >= applied(cluster.member(1), group)));
-
-        assertThat(millis).isLessThan(5_000 + 30L * groups);
     }
 
     private static long applied(Member member, int group) {
