@@ -46,6 +46,7 @@ public final class ChangeFeed {
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final FeedWaiters remote = new FeedWaiters();
     private boolean suspended;
+    private boolean held;
     private boolean removed;
     private long executed;
     private long repairedAt;
@@ -91,6 +92,17 @@ public final class ChangeFeed {
         }
     }
 
+    /**
+     * While {@code holds}, new changes may still turn out to be wrong, so they wait. They wait only while the feed has
+     * room to spare, because a listener that keeps up must not get a gap from a long replay.
+     */
+    public void hold(boolean holds) {
+        synchronized (memory) {
+            held = holds;
+            subscriptions.forEach(Subscription::wake);
+        }
+    }
+
     /** The state at {@code index} is right again. Every listener gets a gap, because it may have had wrong changes. */
     public void resume(long index) {
         synchronized (memory) {
@@ -128,6 +140,7 @@ public final class ChangeFeed {
                 return;
             }
             memory.free -= kept.add(batch);
+            held &= memory.free > kept.bytes();
             while (memory.free < 0) {
                 ChangeFeed largest = largestThatMayDrop();
                 if (largest == null) {
@@ -166,7 +179,7 @@ public final class ChangeFeed {
     @Nullable
     FeedExtract extract(long index) {
         synchronized (memory) {
-            if (suspended) {
+            if (suspended || held) {
                 return null;
             }
             long dropped = kept.dropped();
@@ -294,7 +307,7 @@ public final class ChangeFeed {
         }
 
         private boolean behind() {
-            return !closed && !suspended && (doubted || delivered < kept.newest());
+            return !closed && !suspended && !held && (doubted || delivered < kept.newest());
         }
 
         private void deliver() {

@@ -9,6 +9,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.RemovedGroup;
+import io.concordat.change.internal.ReplaySettings;
 import io.concordat.engine.disk.Completion;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.internal.context.LocalReads;
@@ -21,6 +22,7 @@ import io.concordat.engine.internal.group.NoReplica;
 import io.concordat.engine.internal.host.HostedGroups;
 import io.concordat.engine.internal.host.NodeAdministration;
 import io.concordat.engine.internal.host.SpaceWatch;
+import io.concordat.engine.internal.host.StateSaving;
 import io.concordat.engine.internal.host.SyncWatch;
 import io.concordat.engine.internal.idle.SharedHeartbeats;
 import io.concordat.engine.internal.leading.Tenures;
@@ -365,8 +367,8 @@ public final class ReplicaHost implements AutoCloseable {
     }
 
     /**
-     * Stops cleanly: transfers leadership, takes no new requests, answers pending ones with an unknown outcome, closes
-     * log, transport and disk, then runs {@code done}. Never blocks.
+     * Stops cleanly: transfers leadership, takes no new requests, saves the states, answers pending requests with an
+     * unknown outcome, closes log, transport and disk, then runs {@code done}. Never blocks.
      */
     public void stop(Runnable done) {
         if (!leaving.compareAndSet(false, true)) {
@@ -380,7 +382,7 @@ public final class ReplicaHost implements AutoCloseable {
         all.forEach(r -> r.transferLeadership(0, () -> {
             if (leads.decrementAndGet() == 0) {
                 stopping.set(true);
-                stopNow(done);
+                StateSaving.run(groups, () -> stopNow(done));
             }
         }));
     }
@@ -435,7 +437,8 @@ public final class ReplicaHost implements AutoCloseable {
 
     private void stopAndWait() {
         stop(() -> {});
-        if (Uninterruptibly.await(REPLICAS_STOP, released::await)) {
+        if (Uninterruptibly.await(
+                REPLICAS_STOP.plusNanos(ReplaySettings.saveNanos(setup.settings())), released::await)) {
             return;
         }
         // A state machine may block the loop of its replica. Closing the log under it is as safe as a crash.

@@ -163,6 +163,11 @@ public final class ClusterRecovery {
             warnings.accept("In group " + group + " the state of this member has differed from that of a quorum, and"
                     + " the new cluster may continue with it. If you can, recover another member or restore a backup.");
         }
+        for (String group : survivor.rewritten()) {
+            warnings.accept("In group " + group + " this code gives acknowledged commands other results than they had,"
+                    + " and the new cluster continues with the new results. To keep the old ones, recover another"
+                    + " member with the previous code.");
+        }
         ClusterMember self = directory.self(directory.epochs().known()).asVoter(true);
         Configuration newest = new LostKeys(lostKeys).droppedFrom(survivor.configuration(), warnings);
         // PBFT needs four members, and only a running cluster can add them.

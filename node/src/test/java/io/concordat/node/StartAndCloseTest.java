@@ -188,21 +188,26 @@ class StartAndCloseTest {
         return node.group("g").submit(Bytes.utf8("x")).join().orThrow().toUtf8();
     }
 
-    private record Hooks(Runnable inOpen, Runnable inApply) implements StateMachine {
+    private record Hooks(Runnable inOpen, Runnable inApply, Tally tally) implements StateMachine {
+        Hooks(Runnable inOpen, Runnable inApply) {
+            this(inOpen, inApply, new Tally());
+        }
+
         @Override
         public String version() {
-            return new Tally().version();
+            return tally.version();
         }
 
         @Override
         public void open(KeyedState state) {
             inOpen.run();
+            tally.open(state);
         }
 
         @Override
         public Bytes apply(Command command) {
             inApply.run();
-            return Bytes.EMPTY;
+            return tally.apply(command);
         }
 
         @Override

@@ -38,11 +38,18 @@ final class Checkpoints {
     private final TreeMap<Long, CheckpointCertificate> proved = new TreeMap<>();
     private @Nullable CheckpointCertificate stable;
     private long disprovedIndex;
+    /** Own states whose CHECKPOINTs are not signed yet, by index. */
+    private final TreeMap<Long, OwnState> unsigned = new TreeMap<>();
+
+    private long confirmedIndex = Long.MAX_VALUE;
+    private boolean withholds;
     private long trimmedIndex;
     /** Twice the checkpoints that passed during the slowest snapshot that has lost its proof. */
     private long proofsForASnapshot;
     /** The newest proof, if this replica has not compared it with its own state yet. */
     private @Nullable CheckpointCertificate ahead;
+
+    private record OwnState(Hash chain, Hash root, long bytes) {}
 
     Checkpoints(PbftCore core, SlotExecution execution) {
         this.core = core;
@@ -90,6 +97,39 @@ final class Checkpoints {
             return;
         }
         ownRoots.put(index, root);
+        if (!withholds && !core.view.silent()) {
+            unsigned.put(index, new OwnState(chain, root, bytes));
+        }
+        signDue();
+        settle();
+    }
+
+    void stateConfirmedAt(long index) {
+        confirmedIndex = index;
+    }
+
+    void withhold(boolean now) {
+        withholds = now;
+    }
+
+    /**
+     * Signs the own states, but not the last checkpoint of the window while no quorum has confirmed the state. If the
+     * members signed different states there too, the window could never move, not even with corrected code. Usually the
+     * window moves long before that checkpoint is reached, so nothing waits.
+     */
+    void signDue() {
+        while (!unsigned.isEmpty()
+                && unsigned.firstKey() <= Math.max(confirmedIndex, core.slots.high() - core.config.checkpointEvery())) {
+            Map.Entry<Long, OwnState> due = unsigned.pollFirstEntry();
+            sign(
+                    due.getKey(),
+                    due.getValue().chain(),
+                    due.getValue().root(),
+                    due.getValue().bytes());
+        }
+    }
+
+    private void sign(long index, Hash chain, Hash root, long bytes) {
         Hash digest = CheckpointCertificate.digest(index, chain, root, bytes);
         if (!core.view.silent() && !core.guard.signedOtherCheckpoint(index, digest)) {
             Checkpoint own = new Checkpoint(core.sign(Phase.CHECKPOINT, 0, index, digest), chain, root, bytes);
@@ -262,6 +302,7 @@ final class Checkpoints {
         execution.dropChains(next.index());
         trimProofs();
         ownRoots.headMap(next.index(), true).clear();
+        unsigned.headMap(next.index(), true).clear();
         received.values().forEach(m -> m.headMap(next.index(), true).clear());
     }
 

@@ -38,6 +38,7 @@ import io.concordat.protocol.SnapshotRequests;
 import io.concordat.runtime.internal.ChargesPeers;
 import io.concordat.runtime.internal.PeerAccount;
 import io.concordat.runtime.internal.ResizableCache;
+import io.concordat.runtime.internal.SignsCheckpoints;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * an event and returns one write and other effects. Each event goes to the part that it concerns. Confined to the loop
  * of its replica.
  */
-public final class PbftProtocol implements Protocol, ChargesPeers, RequestWatcher, ResizableCache {
+public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPeers, RequestWatcher, ResizableCache {
     /** A needless copy of so many bytes does not hold up a thin link. */
     private static final int SMALL_ROUND_BYTES = 16 << 10;
 
@@ -231,6 +232,7 @@ public final class PbftProtocol implements Protocol, ChargesPeers, RequestWatche
             executed = execution.executed();
             checkpoints.settle();
         }
+        checkpoints.signDue();
         if (core.slots.low() > low) {
             agreement.resume(changer.begun());
         }
@@ -325,6 +327,16 @@ public final class PbftProtocol implements Protocol, ChargesPeers, RequestWatche
     public boolean dismissLeader(long term) {
         incumbency.dismiss(term);
         return true;
+    }
+
+    @Override
+    public void stateConfirmedAt(long index) {
+        checkpoints.stateConfirmedAt(index);
+    }
+
+    @Override
+    public void withholdCheckpoints(boolean withholds) {
+        checkpoints.withhold(withholds);
     }
 
     @Override

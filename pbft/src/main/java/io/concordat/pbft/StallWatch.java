@@ -50,7 +50,8 @@ final class StallWatch {
         return core.now() < reportFrom
                 ? ""
                 : stopped + "too few members have signed the same checkpoint. Start the members that are down, and"
-                        + " check the conditions of the others (docs/use/machine-failures.md)";
+                        + " check the conditions of the others. If their states differ, restart them with a corrected"
+                        + " state machine (docs/use/machine-failures.md)";
     }
 
     private boolean anyProvable() {

@@ -13,6 +13,7 @@ import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.change.internal.LocalOverrides;
+import io.concordat.change.internal.ReplaySettings;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Rotation;
 import io.concordat.config.Limits;
@@ -47,6 +48,17 @@ public final class ConfigKeys {
             ConfigKey.of(NODE, BYTES, "disk.reserve", "256MiB", "0 to 64GiB")
                     .means("The free disk space below which the node accepts no writes. A restart may need as"
                             + " much free space as the write-ahead log occupies."),
+            ConfigKey.of(
+                            NODE,
+                            DURATION,
+                            ReplaySettings.SAVE_TIMEOUT,
+                            ReplaySettings.DEFAULT_SAVE_TIMEOUT,
+                            "0s to 3600s")
+                    .means("How long an orderly stop may save the states of all groups together, so that corrected code"
+                            + " can continue from them."),
+            ConfigKey.of(NODE, TEXT, ReplaySettings.ACCEPT, "")
+                    .means("Lets changed code give acknowledged commands new results: GROUP@INDEX up to that index,"
+                            + " several with commas, or all."),
             ConfigKey.of(NODE, BYTES, "jvm.heap", "512MiB", "64MiB to 64GiB")
                     .means("The heap size of the node's JVM, which is fixed at its start. It must have room for"
                             + " all that clients can fill: the states and the queues."),
@@ -367,10 +379,10 @@ public final class ConfigKeys {
     public static void checkAlone(SortedMap<String, String> values) {
         values.forEach((name, value) -> {
             named(name).check(value);
-            if (!name.matches("(changes|client|limits|raft|snapshot)\\..*|log\\.store")) {
+            if (!name.matches("(changes|client|limits|raft|replay|snapshot)\\..*|log\\.store")) {
                 throw ConfigRefused.usage(
                         name + " has no effect in a group of one",
-                        "a key of changes, client, limits, raft or snapshot, or log.store");
+                        "a key of changes, client, limits, raft, replay or snapshot, or log.store");
             }
         });
     }

@@ -95,6 +95,26 @@ class DifferenceCuresTest {
     }
 
     @Test
+    void correctedCodeEndsAStallEvenAfterARestartWithTheOldCode() {
+        CrowdedCluster cluster = differing("pbft", Revisions.NEWEST, Map.of("pbft.checkpoint-interval", "8"));
+        for (int session = 0; session < 4; session++) {
+            cluster.await(cluster.submit(0, "stamp")).orThrow();
+        }
+        CompletableFuture<Outcome> waiting = cluster.submit(0, "stamp");
+        awaitReports(cluster, Condition.STALLED, cluster.members);
+        cluster.members.forEach(Member::crash);
+        cluster.members.forEach(Member::start);
+        awaitReports(cluster, Condition.STATES_DIFFER, cluster.members);
+
+        choice = node -> 0;
+        cluster.members.forEach(Member::crash);
+        cluster.members.forEach(Member::start);
+
+        cluster.await(waiting).orThrow();
+        serves(cluster);
+    }
+
+    @Test
     void aGroupThatIsStalledForLackOfAMemberContinuesWhenItStarts() {
         choice = node -> node == 2 ? 1 : 0;
         CrowdedCluster cluster = cluster("pbft", Revisions.NEWEST, Map.of("pbft.checkpoint-interval", "8"));

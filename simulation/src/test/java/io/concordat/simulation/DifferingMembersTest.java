@@ -3,6 +3,7 @@ package io.concordat.simulation;
 import static io.concordat.simulation.ScriptedChanges.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.api.Condition;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.pbft.PbftFactory;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +98,50 @@ class DifferingMembersTest {
 
         assertThat(damage(node).present()).isZero();
         awaitRepair(script);
+    }
+
+    /** Without snapshots, so that a restart executes all commands again. A quorum has confirmed their result. */
+    private static ScriptedChanges withConfirmedLog(String protocol, Consumer<ScriptedChanges> before) {
+        Map<String, String> settings = Map.of("snapshot.every-commands", "1000000", "pbft.checkpoint-interval", "16");
+        ScriptedChanges script = ScriptedChanges.withGroups(plan(protocol, plan(protocol).nodes, settings), 1);
+        before.accept(script);
+        script.pass(200);
+        script.run.clients.forEach(client -> client.rest(true));
+        script.pass(4_000);
+        return script;
+    }
+
+    private static void restartWithChangedCode(List<SimulatedNode> nodes) {
+        nodes.forEach(SimulatedNode::crash);
+        nodes.forEach(node -> damage(node).inflict(1));
+        nodes.forEach(SimulatedNode::start);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void twoMembersWhoseReplayDiffersAreRepairedByTheOthers(String protocol) {
+        ScriptedChanges script = withConfirmedLog(protocol, unchanged -> {});
+
+        restartWithChangedCode(script.cluster.nodes.subList(0, 2));
+
+        awaitRepair(script);
+        assertThat(damage(script.cluster.node(3)).returns()).isZero();
+        script.run.clients.forEach(client -> client.rest(false));
+        endsEqual(script);
+    }
+
+    @Test
+    void aMemberThatWasAwayDoesNotSpreadTheResultsOfChangedCode() {
+        ScriptedChanges script =
+                withConfirmedLog("raft", early -> early.cluster.node(3).crash());
+
+        restartWithChangedCode(script.cluster.nodes);
+        script.pass(15_000);
+
+        assertThat(script.cluster.nodes)
+                .allSatisfy(node -> assertThat(node.host().orElseThrow().conditions())
+                        .extracting(Condition::code)
+                        .contains(Condition.STATES_DIFFER));
     }
 
     private static ScriptedChanges withTable(SimulationPlan usual, Table table) {

@@ -45,6 +45,9 @@ public final class LocalOverrides {
     public static Settings beside(Settings agreed, Settings own) {
         SortedMap<String, String> all = new TreeMap<>(agreed.values());
         all.putAll(in(own));
+        ReplaySettings.KEYS.stream()
+                .filter(key -> !own.text(key, "").isEmpty())
+                .forEach(key -> all.put(key, own.text(key, "")));
         return new Settings(all);
     }
 

@@ -32,6 +32,7 @@ import io.concordat.engine.internal.intake.PendingReads;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -72,6 +73,8 @@ public final class Applier {
     public final BlockedCallWatch blocking;
     public final DivergenceWatch divergence;
     public final RoomWatch room;
+    public final ReplayCheck replay;
+    private final CheckpointStates checkpoints;
     private final StateStanding standing;
     private final MachineCalls calls;
     private final StateSamples samples;
@@ -81,6 +84,8 @@ public final class Applier {
     private final QueryAnswers queries;
     private final AwaitedStates awaited;
     private @Nullable GroupMachine machine;
+    /** The state is being saved for a stop, so no further result may be acknowledged. */
+    private boolean halted;
     /** Not null while the next refresh is a late one. */
     private volatile Loop.@Nullable Timer idleRefresh;
 
@@ -134,6 +139,8 @@ public final class Applier {
                 name, context.self(), context.history().roster(), context.everyMember(), context.conditions());
         this.blocking = new BlockedCallWatch(context, calls, hasher.views().calls(), snapshots.views.calls());
         blocking.start(this::stop);
+        this.replay = new ReplayCheck(context, divergence, snapshots, calls);
+        this.checkpoints = new CheckpointStates(standing);
         EndedState carried = start.carried();
         LoadedSnapshot restored = start.restored();
         standing.begins(
@@ -144,9 +151,13 @@ public final class Applier {
         if (changes != null) {
             changes.wasRepairedAt(standing.repairedAt());
         }
-        calls.settleUnless(standing::outvoted);
+        calls.settleUnless(standing::withholds);
         GroupMachine first = carried == null ? open(restored) : carry(carried);
         this.machine = first;
+        if (carried == null) {
+            replay.replaced();
+            replay.begins(first.appliedIndex());
+        }
         FingerprintRule rule = first.fingerprintRule();
         this.samples = new StateSamples(
                 clock, hasher, divergence.structure, this::freezeStructure, frozen -> frozen.ownFingerprint(rule));
@@ -218,7 +229,8 @@ public final class Applier {
         SortedMap<String, Long> before = metrics;
         metrics = machine().metrics();
         room.refresh(machine().useOfGroup(), machine().useOfFullestClient(), metrics);
-        boolean idle = samples.tick(applied)
+        boolean idle = !standing.quarantined()
+                && samples.tick(applied)
                 && metrics.equals(before)
                 && context.parts().sleeps();
         Loop.Timer next = loop.schedule(idle ? IDLE_REFRESH_NANOS : REFRESH_NANOS, guarded(this::refresh));
@@ -253,7 +265,11 @@ public final class Applier {
     /** Once a second: takes the state hash of an idle group, if a member needs it. */
     public void sampleHash() {
         if (divergence.hashesWanted()) {
-            onLoop(() -> hashSamples.tick(applied));
+            onLoop(() -> {
+                if (!standing.quarantined()) {
+                    hashSamples.tick(applied);
+                }
+            });
         }
     }
 
@@ -264,7 +280,7 @@ public final class Applier {
             long finished = began;
             int executed = 0;
             // Entries after the end of the epoch are void, even if they are committed.
-            while (executed < entries.size() && machine().end() == null) {
+            while (executed < entries.size() && machine().end() == null && !halted) {
                 long before = finished;
                 applyOne(entries.get(executed++));
                 finished = clock.monotonicNanos();
@@ -309,14 +325,21 @@ public final class Applier {
      */
     public void swap(Supplier<LoadedSnapshot> from, Runnable then) {
         onLoop(() -> {
-            machine = null;
-            snapshots.breakOff();
-            machine = open(from.get());
+            replaceBy(from);
+            replay.replaced();
+            machine().continueChangesOf(null);
             passed(machine().appliedIndex());
             awaited.missedBefore(applied);
             listener.applied(applied, batchDue(), List.of());
             then.run();
         });
+    }
+
+    private void replaceBy(Supplier<LoadedSnapshot> state) {
+        machine = null;
+        snapshots.breakOff();
+        checkpoints.replaced();
+        machine = open(state.get());
     }
 
     /**
@@ -326,16 +349,16 @@ public final class Applier {
     public void repair(SnapshotId id, LongConsumer then) {
         onLoop(() -> {
             RecordLog log = context.opened().log();
-            if (ended || id.index() > applied || log.durable() < applied) {
+            if (ended || replay.pendingUntil() > 0 || id.index() > applied || log.durable() < applied) {
                 then.accept(0);
                 return;
             }
             snapshots.keepAside(machine());
-            machine = null;
-            snapshots.breakOff();
             samples.replaced();
             hashSamples.replaced();
-            machine = open(LoadedSnapshot.load(context.store(), id));
+            replaceBy(() -> LoadedSnapshot.load(context.store(), id));
+            replay.replaced();
+            checkpoints.repeated(id.index(), this::freeze);
             while (machine().appliedIndex() < applied && machine().end() == null) {
                 repeatSome(log);
             }
@@ -355,6 +378,7 @@ public final class Applier {
                 if (machine().end() == null) {
                     machine().apply(entry, query -> false, result -> {});
                     snapshots.repeated(entry, machine());
+                    checkpoints.repeated(entry.index(), this::freeze);
                 }
             }
         } catch (StorageException e) {
@@ -411,7 +435,10 @@ public final class Applier {
                 queries.refuse(reads);
             } else {
                 long began = clock.monotonicNanos();
-                queries.answerAt(index, reads, machine());
+                queries.answerAt(
+                        standing.replaying() || index > applied ? Math.max(index, replay.pendingUntil()) : index,
+                        reads,
+                        machine());
                 inline.ran(index <= applied ? reads.size() : 0, began);
             }
         });
@@ -435,6 +462,31 @@ public final class Applier {
         });
     }
 
+    /** As {@link #freezeAt}, for a checkpoint. */
+    public void freezeCheckpoint(long index, long waitNanos, CheckpointStates.Receiver then) {
+        freezeAt(index, waitNanos, frozen -> checkpoints.reached(frozen, then));
+    }
+
+    /** Whether the log has advised a correction of the machine. */
+    public boolean machineHasFailed() {
+        return calls.hasFailed();
+    }
+
+    /** For an orderly stop: executes nothing more, and saves the state unless it is in doubt. */
+    public void save(long markedIndex, Runnable then) {
+        onLoopOr(then, () -> {
+            halted = true;
+            if (!replay.trustsState()) {
+                then.run();
+            } else if (snapshots.baseIsWritten()) {
+                snapshots.save(machine(), markedIndex);
+                then.run();
+            } else {
+                loop.schedule(BUSY_NANOS, () -> save(markedIndex, then));
+            }
+        });
+    }
+
     /** Ends a wait of {@link #freezeAt} early, unless it has ended. */
     public void stopWaiting(long index, Consumer<@Nullable FrozenGroup> then) {
         onLoop(() -> awaited.giveUp(index, then));
@@ -446,7 +498,7 @@ public final class Applier {
             CachedReply reply = machine().reply(session, number);
             ExecutedRuns.Run run = context.parts().runs.with(session, number);
             then.accept(
-                    reply == null || run == null || standing.outvoted()
+                    reply == null || run == null || standing.withholds()
                             ? null
                             : new Executed(run.index(), run.bundle(), reply));
         });
@@ -484,15 +536,30 @@ public final class Applier {
             }
             replies.executed(result, entry.index(), machine());
         };
+        replay.executes(entry);
         Applied done = machine().apply(entry, replies::awaits, deliver);
         counters.batches.increment();
         done.results().forEach(deliver);
         replies.emitted(done.events(), machine());
         snapshots.executed(entry, machine());
-        divergence.keyed.own(done.index(), machine().fingerprint());
-        samples.executed(done.index(), done.effectiveNanos(), true);
-        hashSamples.executed(done.index(), done.effectiveNanos(), divergence.hashesWanted());
+        checkReplay(entry);
+        if (!standing.quarantined()) {
+            divergence.keyed.own(done.index(), machine().fingerprint());
+            samples.executed(done.index(), done.effectiveNanos(), true);
+            hashSamples.executed(done.index(), done.effectiveNanos(), divergence.hashesWanted());
+        }
         passed(done.index());
+    }
+
+    private void checkReplay(LogEntry entry) {
+        Manifest saved = replay.executed(entry, machine());
+        if (saved != null) {
+            replaceBy(() -> LoadedSnapshot.loadVerified(context.store(), saved));
+        }
+        if (replay.concludes(machine())) {
+            checkpoints.replayEnded();
+            machine().continueChangesOf(null);
+        }
     }
 
     private void passed(long index) {
@@ -503,7 +570,9 @@ public final class Applier {
         noteEnd();
         queries.reached(machine());
         awaited.reached(applied, this::freeze);
-        context.parts().localReads.reached(index);
+        if (!standing.replaying()) {
+            context.parts().localReads.reached(index);
+        }
     }
 
     /** The next epoch may write at once, so no read that this one has confirmed is answered from here on. */
@@ -525,6 +594,9 @@ public final class Applier {
      */
     public void leave(boolean keepsState, Consumer<@Nullable EndedState> then) {
         onLoop(() -> {
+            if (halted) {
+                return; // the next start enters the epoch
+            }
             Invariant.check(ended || !keepsState, "the certified last entry has not ended the epoch here");
             if (!keepsState && standing.outvoted()) {
                 snapshots.keepAside(machine());

@@ -44,7 +44,7 @@ final class CommandReplies {
 
     /** Whether a client waits here for the answer to an ordered query. */
     boolean awaits(Bundle query) {
-        return !standing.outvoted() && routes.of(SessionKey.of(query)) != null;
+        return !standing.withholds() && routes.of(SessionKey.of(query)) != null;
     }
 
     void executed(BundleResult result, long index, GroupMachine machine) {
@@ -55,7 +55,7 @@ final class CommandReplies {
         if (everyMember) {
             numbers.executed(result);
         }
-        if (result.kind() == Bundle.Kind.END && !standing.outvoted()) {
+        if (result.kind() == Bundle.Kind.END && !standing.withholds()) {
             // Before the events of the batch, which grant the locks of these sessions to others.
             routes.reportEnded(frames, machine::hasEnded);
         }
@@ -69,7 +69,7 @@ final class CommandReplies {
 
     /** Answers a late copy of executed commands from the stored replies. Returns whether it could. */
     boolean repeat(Bundle bundle, GroupMachine machine) {
-        BundleResult result = standing.outvoted() ? null : machine.storedResult(bundle);
+        BundleResult result = standing.withholds() ? null : machine.storedResult(bundle);
         if (result != null) {
             reply(result, machine.appliedIndex(), machine);
         }
@@ -85,7 +85,7 @@ final class CommandReplies {
 
     private void reply(BundleResult result, long index, GroupMachine machine) {
         Routes.Route route = routes.of(new SessionKey(result.session(), result.clientKey()));
-        if (route == null || standing.outvoted()) {
+        if (route == null || standing.withholds()) {
             return;
         }
         for (BundleResult part : result.parts(mostBytes)) {
@@ -110,7 +110,7 @@ final class CommandReplies {
     }
 
     private boolean sendsEvents() {
-        return !standing.outvoted() && (everyMember || role.get().role().leads());
+        return !standing.withholds() && (everyMember || role.get().role().leads());
     }
 
     private void send(SessionEvents events, GroupMachine machine) {

@@ -131,6 +131,24 @@ public final class DivergenceWatch {
                         .allMatch(part -> quorumAgrees(part, index));
     }
 
+    /** The newest fingerprint that a quorum has confirmed for each part of the state that has one. */
+    List<Fingerprint> confirmed() {
+        return Stream.of(keyed, structure)
+                .flatMap(part -> Stream.ofNullable(part.confirmedBy(peers, votes ? quorum - 1 : quorum)))
+                .toList();
+    }
+
+    /** The newest index for which {@link #confirmedFrom} holds; 0 for none. */
+    public long confirmedIndex() {
+        long least = confirmed().stream().mapToLong(Fingerprint::index).min().orElse(0);
+        return confirmedFrom(least) ? least : 0;
+    }
+
+    /** Whether {@code member} had the same state at {@code index} or later. */
+    public boolean agreesWith(int member, long index) {
+        return keyed.agreeingFrom(index, List.of(member)) > 0 && !differsFromAny(List.of(member));
+    }
+
     /** As {@link #confirmedFrom}, for the state hash. See {@link #askForHashes}. */
     public boolean hashConfirmedFrom(long index) {
         return quorumAgrees(hashes, index);

@@ -5,6 +5,7 @@ import io.concordat.config.Membership;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.EndedState;
 import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineFailure;
@@ -32,9 +33,11 @@ import org.slf4j.Logger;
 final class DueSnapshots {
     private static final Logger LOG = Logs.of(DueSnapshots.class);
     private static final long BASE_AGAIN_NANOS = 1_000_000_000;
+    private static final String REWRITTEN = "the state here differs from the one that a quorum has confirmed";
 
     private final SnapshotStore store;
     private final String group;
+    private final StateStanding standing;
     private final int groupId;
     private final SnapshotSchedule schedule;
     private final Loop loop;
@@ -54,6 +57,8 @@ final class DueSnapshots {
     private long takenAt;
     /** The newest snapshot lacks writes that {@code open} has made, so another member must not start from it. */
     private boolean outdated;
+    /** A snapshot was due while the state was quarantined. */
+    private boolean postponed;
 
     private volatile boolean ownStructure;
 
@@ -61,6 +66,7 @@ final class DueSnapshots {
     DueSnapshots(ReplicaContext context, Consumer<Event> ended) {
         HostSetup setup = context.setup();
         this.store = context.store();
+        this.standing = context.parts().standing;
         this.groupId = context.groupId();
         this.group = context.group().name();
         this.stride = setup.protocol().snapshotStride(setup.settings());
@@ -101,7 +107,7 @@ final class DueSnapshots {
 
     private void writeBase() {
         EndedState state = base;
-        if (state != null) {
+        if (state != null && !standing.quarantined()) {
             ownStructure = state.frozen().own() != null;
             writer.take(state.frozen().guardedBy(views.calls()), state.metadata());
         }
@@ -127,9 +133,16 @@ final class DueSnapshots {
         if (machine.end() != null) {
             return; // the next epoch writes this state as its base
         }
-        boolean due = schedule.executed(entry, machine.keyed()) || (outdated && entry.index() % stride == 0);
+        boolean due =
+                schedule.executed(entry, machine.keyed()) || ((outdated || postponed) && entry.index() % stride == 0);
         boolean requested = entry.index() == requestedAt;
-        if (requested && !ready(true)) {
+        if (standing.quarantined()) {
+            postponed |= due;
+            requestedAt += requested && standing.replaying() ? stride : 0;
+            if (requested && standing.rewritten()) {
+                refuse(REWRITTEN);
+            }
+        } else if (requested && !ready(true)) {
             refuse("the previous snapshot is still being written, or no snapshot can be written at present");
         } else if (requested || (due && used && ready(false))) {
             take(machine);
@@ -145,12 +158,16 @@ final class DueSnapshots {
         }
     }
 
-    /** Takes a snapshot or refuses it; returns false while the previous one is being written. */
+    /** Takes a snapshot or refuses it; returns false during a replay, and while the previous one is being written. */
     boolean takeNow(GroupMachine machine) {
         if (!used) {
             refuse("the protocol does not use snapshots");
         } else if (writer.hasStopped()) {
             refuse("the node is stopping");
+        } else if (standing.rewritten()) {
+            refuse(REWRITTEN);
+        } else if (standing.replaying()) {
+            return false;
         } else if (last.index() <= epochBoundary) {
             refuse("nothing has been executed yet");
         } else if (machine.end() != null) {
@@ -175,6 +192,7 @@ final class DueSnapshots {
         }
         ownStructure = frozen.own() != null;
         outdated = false;
+        postponed = false;
         takenAt = last.index();
         writer.take(frozen.guardedBy(views.calls()), metadata(machine));
     }
@@ -206,6 +224,27 @@ final class DueSnapshots {
                     groupId);
         } catch (IOException | MachineFailure | UncheckedIOException e) {
             LOG.error("group {}: the differing state cannot be kept aside: {}", group, e.getMessage());
+        }
+    }
+
+    /** Whether a restart would begin in this epoch. Any thread. */
+    boolean baseIsWritten() {
+        return base == null;
+    }
+
+    /** Writes {@link SnapshotStore#saved}, unless it would hold nothing new. Blocks. */
+    void save(GroupMachine machine, long markedIndex) {
+        Manifest saved = store.saved();
+        if (!used
+                || machine.end() != null
+                || last.index() <= Math.max(markedIndex, epochBoundary + 1)
+                || (saved != null && saved.id().position().equals(last))) {
+            return;
+        }
+        try {
+            writer.save(machine.freezeDurably().guardedBy(views.calls()), metadata(machine));
+        } catch (IOException | MachineFailure | UncheckedIOException e) {
+            LOG.info("group {}: the state is not saved for a start with changed code: {}", group, e.getMessage());
         }
     }
 

@@ -166,6 +166,20 @@ final class FingerprintComparison {
                 .count();
     }
 
+    /** The newest own value at or after whose index {@code needed} of these peers had the same state; null for none. */
+    synchronized @Nullable Fingerprint confirmedBy(List<Integer> among, int needed) {
+        if (needed == 0) {
+            return indexes[newest] == 0 ? null : at(newest);
+        }
+        return among(among)
+                .filter(peer -> peer.differsSince == 0)
+                .flatMap(peer -> Stream.ofNullable(peer.compared))
+                .sorted(Comparator.comparingLong(Fingerprint::index).reversed())
+                .skip(needed - 1L)
+                .findFirst()
+                .orElse(null);
+    }
+
     private Stream<Peer> among(List<Integer> nodes) {
         return nodes.stream().map(peers::get).filter(Objects::nonNull);
     }

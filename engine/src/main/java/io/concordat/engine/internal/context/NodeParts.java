@@ -27,6 +27,7 @@ public record NodeParts(
         Loop readLoop,
         PeerIncarnations incarnations,
         SharedByGroups shared,
+        ConfirmedStates confirmed,
         Consumer<String> failed) {
     /** Whether this node can leave epoch 0. */
     public boolean changes() {

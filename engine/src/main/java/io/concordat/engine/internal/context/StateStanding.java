@@ -24,7 +24,6 @@ public final class StateStanding {
     /** A file of its own, because release 0.4 rejects any addition to {@link #FILE}. */
     private static final String REPAIR_FILE = "standing-repair";
 
-    private static final String NEXT_FILE = "standing.next";
     private static final Bytes REPAIR_TAG = Bytes.utf8("concordat/standing-repair/1\n");
     private static final Bytes TAG = Bytes.utf8("concordat/standing/1\n");
     private static final int MOST_BYTES = 512;
@@ -36,6 +35,9 @@ public final class StateStanding {
     private volatile Facts stored;
     private volatile long repairedAt;
     private volatile long storedRepair;
+    // These two are not stored: such a state never reaches the disk, so a start with the previous code is a cure.
+    private volatile boolean replaying;
+    private volatile long rewrittenAt;
 
     /**
      * @param differsAt the newest index at which the state differed from that of a quorum; 0 for none
@@ -135,12 +137,48 @@ public final class StateStanding {
 
     /** Whether the state has differed from that of a quorum, and no quorum has confirmed it since. */
     public boolean outvoted() {
-        return facts.cleanFrom() == NEVER;
+        return rewritten() || facts.cleanFrom() == NEVER;
+    }
+
+    /** Whether the log was executed again, with another result than a quorum had confirmed. Implies outvoted. */
+    public boolean rewritten() {
+        return rewrittenAt > 0;
+    }
+
+    public void rewrittenAt(long index) {
+        rewrittenAt = index;
+    }
+
+    /** Whether the log is being executed again, and the result is yet to be compared with the earlier one. */
+    public boolean replaying() {
+        return replaying;
+    }
+
+    public void replaying(boolean now) {
+        replaying = now;
+    }
+
+    /** Whether the state may have rewritten history, so that no fingerprint, checkpoint or snapshot is made of it. */
+    public boolean quarantined() {
+        return replaying || rewritten();
+    }
+
+    /** Whether clients must get nothing from the state. */
+    public boolean withholds() {
+        return replaying || outvoted();
+    }
+
+    /** A snapshot of other members replaces the state. A rewritten one then needs a quorum's confirmation as usual. */
+    public synchronized void replaced() {
+        if (rewritten()) {
+            outvoted(new Outvoted(facts.quorum(), rewrittenAt));
+            rewrittenAt = 0;
+        }
     }
 
     /** The newest index at which the state differed from that of a quorum; 0 for none. */
     public long differsAt() {
-        return facts.differsAt();
+        return Math.max(rewrittenAt, facts.differsAt());
     }
 
     /**
@@ -184,7 +222,7 @@ public final class StateStanding {
      * @param executed the index of the present state
      */
     public synchronized boolean confirmed(long index, long newestSnapshot, long executed) {
-        boolean current = outvoted() && index >= facts.differsAt();
+        boolean current = !quarantined() && outvoted() && index >= facts.differsAt();
         if (current) {
             repairedAt = Math.max(repairedAt, executed);
             facts = new Facts(
@@ -203,10 +241,11 @@ public final class StateStanding {
         }
     }
 
-    private static void replace(SnapshotFolder folder, String file, Bytes content) throws IOException {
-        folder.write(NEXT_FILE, content);
-        folder.sync(NEXT_FILE);
-        folder.rename(NEXT_FILE, file);
+    static void replace(SnapshotFolder folder, String file, Bytes content) throws IOException {
+        String next = file + ".next";
+        folder.write(next, content);
+        folder.sync(next);
+        folder.rename(next, file);
         folder.syncNames();
     }
 

@@ -31,6 +31,7 @@ public final class MachineCalls {
     private volatile boolean keepsInterrupt;
 
     private BooleanSupplier unsettled = () -> false;
+    private volatile boolean hasFailed;
     private @Nullable OldRevisionCall old;
 
     /** One call; {@code number} tells it from earlier ones. */
@@ -196,15 +197,23 @@ public final class MachineCalls {
     /** A client can repeat a failing call: each place in the code is logged at the 1st, 2nd, 4th, 8th … failure. */
     void report(MachineFailure failure, long index, String consequence) {
         long times = count(failure.place());
+        hasFailed = true;
         if (Long.bitCount(times) == 1) {
             LOG.warn(
-                    "At index {} {} (this has happened {} times before). {} Correct the state machine.",
+                    "At index {} {} (this has happened {} times before). {} Correct the state machine. If"
+                            + " that changes the result of a command, deploy it with orderly stops, or as a new"
+                            + " version(): see \"Deploy a bug fix\" in docs/use/machine-failures.md.",
                     index,
                     failure.getMessage(),
                     times - 1,
                     consequence,
                     failure.getCause());
         }
+    }
+
+    /** Whether the log has advised a correction of the machine. Any thread. */
+    public boolean hasFailed() {
+        return hasFailed;
     }
 
     /** Logs a mistake that is no exception, once. */

@@ -1,11 +1,15 @@
 package io.concordat.engine.internal.host;
 
 import io.concordat.batch.LogEntry;
+import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.ReplaySettings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.apply.ReplayCheck;
+import io.concordat.engine.internal.context.ConfirmedStates;
 import io.concordat.engine.internal.context.EndedState;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.epoch.EpochHost;
@@ -29,6 +33,7 @@ import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -39,7 +44,8 @@ import org.slf4j.Logger;
  *
  * @param history ends with the epoch that the log is in
  */
-record EarlierEpochs(EpochHost epochs, HostSetup host, EpochHistory history, SnapshotStore store) {
+record EarlierEpochs(
+        EpochHost epochs, HostSetup host, EpochHistory history, SnapshotStore store, ConfirmedStates confirmed) {
     private static final Logger LOG = Logs.of(EarlierEpochs.class);
     private static final int READ_BYTES = 1 << 20;
 
@@ -75,7 +81,7 @@ record EarlierEpochs(EpochHost epochs, HostSetup host, EpochHistory history, Sna
     }
 
     private Manifest writeBase(OpenedLog log, LogTail boundary) throws IOException, StartRefused {
-        LoadedSnapshot restored = LoadedSnapshot.SnapshotStart.load(store, log);
+        LoadedSnapshot restored = beginning(log, boundary);
         long epoch = history.epochAt(restored == null ? 1 : restored.manifest().index() + 1);
         LOG.info("The entries from epoch {} on are executed again, up to {}", epoch, boundary.index());
         EndedState ended = execute(log, epoch, first(log, epoch, restored));
@@ -99,6 +105,16 @@ record EarlierEpochs(EpochHost epochs, HostSetup host, EpochHistory history, Sna
         }
     }
 
+    private @Nullable LoadedSnapshot beginning(OpenedLog log, LogTail boundary) throws IOException {
+        SnapshotMark marked = log.snapshot();
+        LoadedSnapshot.SnapshotStart.Entries entries = LoadedSnapshot.SnapshotStart.entriesOf(log);
+        LoadedSnapshot saved = LoadedSnapshot.saved(
+                store,
+                marked == null ? 0 : marked.index(),
+                index -> index < boundary.index() ? entries.hash(index) : Hash.ZERO);
+        return saved == null ? LoadedSnapshot.SnapshotStart.load(store, log) : saved;
+    }
+
     private GroupMachine first(OpenedLog log, long epoch, @Nullable LoadedSnapshot restored)
             throws StorageException, StartRefused {
         HostSetup setup = setup(epoch);
@@ -115,6 +131,11 @@ record EarlierEpochs(EpochHost epochs, HostSetup host, EpochHistory history, Sna
 
     private EndedState execute(OpenedLog log, long epoch, GroupMachine machine) throws StorageException {
         LogTail end = history.boundary(history.following(epoch));
+        String group = Objects.requireNonNull(history.configuration())
+                .group(history.group())
+                .orElseThrow()
+                .name();
+        MachineCalls calls = new MachineCalls(group);
         machine.judgeChangesBy(new ChangeJudge(history.upTo(epoch), host.verifier()));
         while (machine.appliedIndex() < end.index()) {
             List<LogEntry> entries = log.log().read(machine.appliedIndex() + 1, end.index(), READ_BYTES);
@@ -123,10 +144,28 @@ record EarlierEpochs(EpochHost epochs, HostSetup host, EpochHistory history, Sna
                         ErrorCode.STORAGE_FAILED,
                         "entry " + (machine.appliedIndex() + 1) + " of epoch " + epoch + " is missing");
             }
-            entries.forEach(entry -> machine.apply(entry, query -> false, result -> {}));
+            for (LogEntry entry : entries) {
+                machine.apply(entry, query -> false, result -> {});
+                requireConfirmed(machine, group, calls);
+            }
         }
         Invariant.check(machine.end() != null, "entry %d has not ended epoch %d here", end.index(), epoch);
         return EndedState.of(machine, end);
+    }
+
+    /** The start is refused, because the base would replace the entries from which the previous code gets the state. */
+    private void requireConfirmed(GroupMachine machine, String group, MachineCalls calls) throws StorageException {
+        if (ReplayCheck.contradicts(confirmed.of(history.group()), machine, calls)) {
+            long index = confirmed.indexOf(history.group());
+            if (!ReplaySettings.accepts(host.settings(), group, index)) {
+                throw new StorageException(
+                        ErrorCode.WRONG_VERSION,
+                        ReplaySettings.refusal(group, index)
+                                + ". If the other members serve, you can also empty this node's data directory");
+            }
+            LOG.warn("group {}: {} accepts new results up to index {}", group, ReplaySettings.ACCEPT, index);
+            confirmed.forget(history.group());
+        }
     }
 
     private HostSetup setup(long epoch) throws StorageException, StartRefused {

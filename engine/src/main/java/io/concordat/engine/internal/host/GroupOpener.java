@@ -9,6 +9,7 @@ import io.concordat.config.Limits;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.context.ConfirmedStates;
 import io.concordat.engine.internal.context.OpenedGroup;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.epoch.EpochHost;
@@ -46,6 +47,7 @@ public final class GroupOpener {
     private final HostSetup host;
     private final EpochHost epochs;
     private final long incarnation;
+    final ConfirmedStates confirmed;
 
     /**
      * Groups that group 0 has not reached, because the node stopped while it added them, or has lost some or all of its
@@ -57,6 +59,7 @@ public final class GroupOpener {
         this.host = host;
         this.epochs = epochs;
         this.incarnation = incarnation;
+        this.confirmed = new ConfirmedStates(host.disk(), host.runtime());
     }
 
     /** The groups of the epoch that group 0 has entered, without those that are known to be removed. */
@@ -67,6 +70,7 @@ public final class GroupOpener {
             EpochHistory deciding = naming("0", () -> Objects.requireNonNull(stored(origin)));
             EpochHistory newest = epochs.known().epoch() > deciding.epoch() ? epochs.known() : deciding;
             List<GroupDefinition> groups = naming("0", () -> withoutRemoved(configuration(deciding)));
+            confirmed.keepOnly(groups.stream().map(GroupDefinition::id).toList());
             GroupDefinition main = groups.get(0);
             List<OpenedGroup> opened = new ArrayList<>();
             opened.add(naming(main.name(), () -> restore(openFiles(main, deciding), newest)));
@@ -220,11 +224,16 @@ public final class GroupOpener {
             return files;
         }
         store.checkpoints().findWith(() -> ReplicaStart.store(setup, group.id()));
-        log = new EarlierEpochs(epochs, host, entered, store).cut(log);
+        log = new EarlierEpochs(epochs, host, entered, store, confirmed).cut(log);
         LoadedSnapshot restored = LoadedSnapshot.SnapshotStart.load(store, log);
         if (rules != null) {
-            if (new RulesCheck(log, restored)
-                    .adopt(rules, setup.genesis().epoch(), state(setup, group.id(), restored, store))) {
+            RulesCheck check = new RulesCheck(log, restored);
+            if (check.mustAdopt(rules, state(setup, group.id(), restored, store))) {
+                // Other rules may give other states after the snapshot, although they change no result.
+                confirmed.forget(group.id());
+                confirmed.write();
+                store.dropSaved();
+                check.adopt(rules, setup.genesis().epoch());
                 restored = null; // the heap may not hold it twice
                 log = RecordLog.open(logSetup(entered).in(entered));
                 restored = LoadedSnapshot.SnapshotStart.load(store, log);

@@ -111,7 +111,15 @@ public final class HostedGroups {
         Loop readLoop = runtime.newLoop("log-read");
         LogWriter writer = new LogWriter(runtime.newLoop("log"), setup.disk(), runtime.clock(), epochs::raiseFormat);
         return new HostedGroups(
-                new NodeParts(setup, epochs, writer, readLoop, incarnations, new SharedByGroups(whole), failed),
+                new NodeParts(
+                        setup,
+                        epochs,
+                        writer,
+                        readLoop,
+                        incarnations,
+                        new SharedByGroups(whole),
+                        opener.confirmed,
+                        failed),
                 new IdleGroups(setup, incarnations, epochs.electionTurns()),
                 opener,
                 opened);

@@ -59,12 +59,12 @@ final class RulesCheck {
     }
 
     /**
-     * Returns whether the log has a new beginning; then log and snapshot must be opened again.
+     * Returns whether the rules have changed, and may be {@linkplain #adopt adopted}.
      *
      * @param state opens the group as it was when execution continues
      * @throws StorageException WRONG_CONFIGURATION when commands would be executed under other rules than before
      */
-    boolean adopt(ExecutionRules rules, long genesisEpoch, Supplier<GroupMachine> state) throws StorageException {
+    boolean mustAdopt(ExecutionRules rules, Supplier<GroupMachine> state) throws StorageException {
         List<RecordOp.Put> found = log.log().records(RecordKind.EXECUTION_RULES, 0, 0, READ_BYTES);
         if (found.isEmpty()) {
             log.log().write(List.of(record(rules, 0)));
@@ -108,8 +108,12 @@ final class RulesCheck {
                 "Entries after index {} are executed under changed limits, services or versions: {}",
                 executed,
                 before.changeTo(rules));
-        log.log().write(beginning(rules, genesisEpoch));
         return true;
+    }
+
+    /** Gives the log a new beginning, so log and snapshot must be opened again. */
+    void adopt(ExecutionRules rules, long genesisEpoch) throws StorageException {
+        log.log().write(beginning(rules, genesisEpoch));
     }
 
     static ExecutionRules rules(HostSetup setup, HostedGroup group) {

@@ -34,6 +34,11 @@ public enum OldEpochRules implements FourthRevisionRules {
         return revision < 6;
     }
 
+    /** Whether changed code may give old commands new results unchecked, as programs of those releases may expect. */
+    public static boolean replaysUnchecked(int revision) {
+        return revision < 7;
+    }
+
     /** Members that know only revision 3 can enter an epoch with its base, but with no later snapshot. */
     public static boolean needsBase(int revision) {
         return revision < 4;

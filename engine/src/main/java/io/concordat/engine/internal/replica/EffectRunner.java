@@ -26,6 +26,7 @@ final class EffectRunner implements Effect.Visitor {
     private final ReplicaLoop replica;
     private final DurableProgress progress;
     private final ReplicaSnapshots snapshots;
+    private final CheckpointRoots roots;
     private final ApplyGate gate;
     private final Applier applier;
     private final PendingReads reads;
@@ -46,6 +47,7 @@ final class EffectRunner implements Effect.Visitor {
     record Parts(
             DurableProgress progress,
             ReplicaSnapshots snapshots,
+            CheckpointRoots roots,
             ApplyGate gate,
             Applier applier,
             PendingReads reads,
@@ -60,6 +62,7 @@ final class EffectRunner implements Effect.Visitor {
         this.replica = replica;
         this.progress = parts.progress();
         this.snapshots = parts.snapshots();
+        this.roots = parts.roots();
         this.gate = parts.gate();
         this.applier = parts.applier();
         this.reads = parts.reads();
@@ -180,7 +183,7 @@ final class EffectRunner implements Effect.Visitor {
 
     @Override
     public void on(Effect.ReadRoot effect) {
-        snapshots.readRoot(effect.index());
+        roots.read(effect.index());
     }
 
     @Override

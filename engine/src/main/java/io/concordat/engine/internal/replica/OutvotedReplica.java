@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.api.Condition;
+import io.concordat.change.internal.ReplaySettings;
 import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.context.Outvoted;
@@ -42,6 +43,7 @@ final class OutvotedReplica {
     private final StateRepair repair;
     private final StateStanding standing;
     private final BaseComparison base;
+    final ConfirmedSources sources;
     private long seenDisproof;
 
     /** The first checkpoint that has disproved the present state; 0 for none. */
@@ -61,6 +63,7 @@ final class OutvotedReplica {
         this.repair = repair;
         this.standing = context.parts().standing;
         this.base = new BaseComparison(context);
+        this.sources = new ConfirmedSources(context, applier);
         if (standing.outvoted()) {
             withdraw();
             LOG.warn(
@@ -106,6 +109,9 @@ final class OutvotedReplica {
             disprovedAt = disprovedAt > repair.replacedAt() ? disprovedAt : seenDisproof;
         }
         Outvoted compared = applier.divergence.outvoted();
+        if (standing.quarantined()) {
+            return null;
+        }
         return compared == null && disprovedAt > repair.replacedAt()
                 ? new Outvoted(applier.divergence.voters(), disprovedAt)
                 : compared;
@@ -157,6 +163,11 @@ final class OutvotedReplica {
     /** Once a second. */
     void round() {
         rounds++;
+        sources.ask();
+        if (standing.rewritten()) {
+            repairRewritten();
+            return;
+        }
         boolean before = standing.outvoted();
         check();
         leaderless = before && protocol.servingLeader() == 0 ? leaderless + 1 : 0;
@@ -189,6 +200,25 @@ final class OutvotedReplica {
         standing.store();
     }
 
+    /** Without a source it may as well lead: if all members have the changed code, they would hand over for ever. */
+    private void repairRewritten() {
+        Outvoted found = sources.found();
+        leaderless = protocol.servingLeader() == 0 ? leaderless + 1 : 0;
+        protocol.avoidLeading(found != null && leaderless < LEADERLESS_ROUNDS);
+        repair.round(found);
+        context.conditions()
+                .raise(
+                        Condition.STATES_DIFFER,
+                        ReplaySettings.refusal(context.group().name(), standing.differsAt()));
+        context.conditions()
+                .raise(
+                        Condition.REPAIRING,
+                        found == null ? "too few running members have the confirmed state" : repair.progress());
+        if (found != null) {
+            handOver(found);
+        }
+    }
+
     private boolean proved() {
         return repair.replacedSinceDifference()
                 || applier.divergence.hashConfirmedFrom(Math.max(standing.differsAt(), seenDisproof));
@@ -209,7 +239,7 @@ final class OutvotedReplica {
 
     /** Until the log marks a snapshot of the right state, a restart would begin with the difference again. */
     private void replaceOldSnapshot() {
-        long cleanFrom = standing.cleanFrom();
+        long cleanFrom = Math.max(standing.cleanFrom(), applier.replay.resumedAt());
         if (repair.markedIndex() < cleanFrom
                 && applier.applied() >= cleanFrom
                 && context.parts().repairPauses.snapshots.take(context.now())) {

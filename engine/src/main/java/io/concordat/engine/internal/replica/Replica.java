@@ -152,10 +152,11 @@ public final class Replica extends ReplicaLoop {
                 context, applier, progress, this, (to, message) -> post(() -> peers.send(traffic, to, message, 0)));
         this.repair = new StateRepair(context, this, gate, progress, snapshots);
         OutvotedReplica outvoted = new OutvotedReplica(this, protocol, admin, repair);
+        CheckpointRoots roots = new CheckpointRoots(applier, this, protocol);
         this.exchange = new StateExchange(
                 context,
                 this,
-                new StateExchange.Parts(applier.divergence, snapshots, repair, outvoted, admin, batcher),
+                new StateExchange.Parts(applier.divergence, snapshots, repair, outvoted, admin, batcher, roots),
                 (to, message) -> peers.send(traffic, to, message, 0));
         this.reporter = new StatusReporter(context, applier, snapshots, backpressure, readiness);
         this.requests = new ClientRequests(
@@ -165,7 +166,7 @@ public final class Replica extends ReplicaLoop {
                 context,
                 this,
                 new EffectRunner.Parts(
-                        progress, snapshots, gate, applier, reads, batcher, admin, ticker, peers, traffic),
+                        progress, snapshots, roots, gate, applier, reads, batcher, admin, ticker, peers, traffic),
                 this::roleChanged);
         this.placement = new LeaderPlacement(context, this, protocol, admin);
         this.leaderWork = new LeaderWork(context, protocol, applier, batcher, readiness);
@@ -384,6 +385,11 @@ public final class Replica extends ReplicaLoop {
         leaderWork.leave(role.term(), fetched, keepsState);
         applier.apply(fetched);
         applier.leave(keepsState, then);
+    }
+
+    /** See {@link Applier#save}. */
+    public void saveState(Runnable then) {
+        applier.save(snapshots.snapshotIndex(), then);
     }
 
     /** Stops permanently and answers what is pending; {@code then} runs on the loop afterwards. */

@@ -6,7 +6,6 @@ import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.context.KeptSnapshots;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
-import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.intake.DurableProgress;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
@@ -35,7 +34,6 @@ import org.slf4j.Logger;
 final class ReplicaSnapshots {
 
     private static final Logger LOG = Logs.of(ReplicaSnapshots.class);
-    private static final long ROOT_WAIT_NANOS = 60_000_000_000L;
 
     private final SnapshotStore store;
     private final SnapshotFetch.Context fetching;
@@ -148,23 +146,6 @@ final class ReplicaSnapshots {
             progress.swapped(id.position());
             applier.swap(
                     () -> LoadedSnapshot.load(store, id), () -> replica.stepLater(new Event.SnapshotInstalled(id)));
-        });
-    }
-
-    /**
-     * Hashes a frozen view off the loop. An index that is not reached in time is skipped: the protocol asks for later
-     * ones.
-     */
-    void readRoot(long index) {
-        applier.freezeAt(index, ROOT_WAIT_NANOS, frozen -> {
-            if (frozen != null || applier.applied() == index) {
-                applier.hasher.hash(frozen, FrozenGroup::content, content -> {
-                    applier.blocking.checkpoint(content != null);
-                    if (content != null) {
-                        replica.stepLater(new Event.RootRead(index, content.root(), content.bytes()));
-                    }
-                });
-            }
         });
     }
 

@@ -31,6 +31,7 @@ final class StateExchange {
     private final OutvotedReplica outvoted;
     private final AdminRequests admin;
     private final Batcher batcher;
+    private final CheckpointRoots roots;
     private final StateStanding standing;
     private final RepairPauses pauses;
     private final SnapshotServer.Sender peers;
@@ -42,7 +43,8 @@ final class StateExchange {
             StateRepair repair,
             OutvotedReplica outvoted,
             AdminRequests admin,
-            Batcher batcher) {}
+            Batcher batcher,
+            CheckpointRoots roots) {}
 
     /** {@code peers} is called on the loop. */
     StateExchange(ReplicaContext context, ReplicaLoop replica, Parts parts, SnapshotServer.Sender peers) {
@@ -54,6 +56,7 @@ final class StateExchange {
         this.outvoted = parts.outvoted();
         this.admin = parts.admin();
         this.batcher = parts.batcher();
+        this.roots = parts.roots();
         this.standing = context.parts().standing;
         this.pauses = context.parts().repairPauses;
         this.peers = peers;
@@ -64,6 +67,13 @@ final class StateExchange {
         outvoted.round();
         divergence.round(peers::send, standing.outvoted());
         repair.applier.sampleHash();
+        repair.applier.replay.dropDoubtedState();
+        compared();
+    }
+
+    private void compared() {
+        repair.applier.replay.recordConfirmed();
+        roots.compared();
     }
 
     /** Members whose protocol does not compare states do so by snapshots: equal indexes must have equal states. */
@@ -91,6 +101,8 @@ final class StateExchange {
             replica.post(() -> {
                 if (piece instanceof Fingerprint theirs) {
                     divergence.received(sender, theirs);
+                    compared();
+                    outvoted.sources.received(sender, theirs);
                 } else if (piece instanceof SnapshotMessage.Taken taken) {
                     long value = Fingerprint.valueOf(taken.manifest());
                     divergence.received(sender, new Fingerprint(Fingerprint.STATE_HASH, taken.index(), value));

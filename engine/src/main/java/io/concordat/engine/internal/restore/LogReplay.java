@@ -16,6 +16,8 @@ import io.concordat.crypto.Verifier;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.apply.ReplayCheck;
+import io.concordat.engine.internal.context.ConfirmedStates;
 import io.concordat.engine.internal.execution.ChangeJudge;
 import io.concordat.engine.internal.execution.EpochEnd;
 import io.concordat.engine.internal.execution.ExecutionRules;
@@ -27,6 +29,7 @@ import io.concordat.engine.internal.execution.StoreRecord;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
+import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot.SnapshotStart;
 import io.concordat.engine.internal.snapshot.Manifest;
@@ -37,6 +40,7 @@ import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.LogTail;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +57,9 @@ public final class LogReplay {
     private final StoreCheckpoints checkpoints;
     private long epoch;
     private GroupMachine machine;
+    private final List<Fingerprint> confirmed;
+    private final MachineCalls calls;
+    private boolean rewritten;
 
     /** What the node runs. */
     public interface Code {
@@ -74,8 +81,9 @@ public final class LogReplay {
     /**
      * @param executedAs the versions that have written the state
      * @param newest the configuration of the log's epoch, or the one that the log has decided on
+     * @param rewritten whether the code has produced another state than a quorum had confirmed
      */
-    public record Result(FrozenGroup state, GroupDefinition executedAs, Configuration newest) {}
+    public record Result(FrozenGroup state, GroupDefinition executedAs, Configuration newest, boolean rewritten) {}
 
     private LogReplay(Disk disk, StoredLog log, Code code) throws IOException {
         this.disk = disk;
@@ -86,6 +94,8 @@ public final class LogReplay {
                 new StoreCheckpoints(history.context(history.epoch()).cluster(), history.group(), code.self());
         this.epoch = history.epoch();
         checkpoints.findWith(() -> machines(false).store());
+        this.confirmed = ConfirmedStates.read(disk).getOrDefault(history.group(), List.of());
+        this.calls = new MachineCalls(definition().name());
         LoadedSnapshot loaded = snapshot();
         long index = loaded == null ? 0 : loaded.manifest().index();
         this.epoch = history.epochAt(index + 1);
@@ -105,7 +115,8 @@ public final class LogReplay {
         return new Result(
                 whole(replay.machine, replay.checkpoints, replay.definition()),
                 replay.definition(),
-                end == null ? replay.configuration() : end.next());
+                end == null ? replay.configuration() : end.next(),
+                replay.rewritten);
     }
 
     /** The state of a group after its first entry, for a group of which the node has nothing. */
@@ -118,7 +129,7 @@ public final class LogReplay {
         GroupMachine machine =
                 GroupMachine.empty(context, code.limits(agreed), EpochSettings.of(configuration), machines);
         machine.apply(LogChain.genesis(context, configuration.roster().membership(configuration.epoch())));
-        return new Result(whole(machine, checkpoints, group), group, configuration);
+        return new Result(whole(machine, checkpoints, group), group, configuration, false);
     }
 
     /** The state with the content of its durable store, if it has one. */
@@ -155,6 +166,7 @@ public final class LogReplay {
         }
         if (machine.end() == null) {
             machine.apply(entry, query -> false, result -> {});
+            rewritten |= ReplayCheck.contradicts(confirmed, machine, calls);
         }
     }
 
@@ -169,6 +181,13 @@ public final class LogReplay {
         SnapshotStore store = SnapshotStore.open(disk.snapshots(history.group()), checkpoints);
         // The base may not be marked yet. With it, no code of an earlier epoch is needed.
         Manifest base = store.base(history.boundary(history.epoch()));
+        long newest = Math.max(
+                base == null ? 0 : base.index(),
+                start == null ? 0 : start.snapshot().index());
+        LoadedSnapshot saved = LoadedSnapshot.saved(store, newest, log::hash);
+        if (saved != null) {
+            return saved;
+        }
         String damage = "its manifest is missing or damaged";
         for (Manifest manifest : store.manifests()) {
             boolean continued = (manifest.equals(base) && manifest.index() >= boundary.index())

@@ -87,6 +87,14 @@ public final class ReplayedNode implements SavedStates {
         return List.copyOf(outvoted);
     }
 
+    /** The groups in which the code has produced another state than a quorum had confirmed. */
+    public List<String> rewritten() {
+        return groups.values().stream()
+                .filter(LogReplay.Result::rewritten)
+                .map(each -> each.executedAs().name())
+                .toList();
+    }
+
     /** 0 for a group of which the member has nothing. */
     public SortedMap<String, Long> indexes() {
         return indexes;

@@ -22,6 +22,10 @@ public record Fingerprint(int part, long index, long value) implements SnapshotM
     public static final int STATE_HASH = 3;
     /** Without a value: the sender asks for {@link #STATE_HASH}es. */
     public static final int HASH_WANTED = 4;
+    /** Without a value: the sender asks who continues the state that a quorum has confirmed at {@code index}. */
+    public static final int SOURCE_WANTED = 5;
+    /** Without a value: the answer to {@link #SOURCE_WANTED} of a member that does. */
+    public static final int SOURCE = 6;
 
     private static final Bytes TAG = Bytes.utf8("concordat/fingerprint/1\n");
 
@@ -47,7 +51,7 @@ public record Fingerprint(int part, long index, long value) implements SnapshotM
     /** From the fields on the wire; null if they are not those of a fingerprint. */
     static @Nullable Fingerprint in(long index, Hash manifest, int part) {
         Bytes content = manifest.bytes();
-        return content.slice(0, TAG.length()).equals(TAG) && part >= KEYED_STATE && part <= HASH_WANTED
+        return content.slice(0, TAG.length()).equals(TAG) && part >= KEYED_STATE && part <= SOURCE
                 ? new Fingerprint(part, index, content.u64(TAG.length()))
                 : null;
     }

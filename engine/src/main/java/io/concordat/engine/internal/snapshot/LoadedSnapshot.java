@@ -50,10 +50,15 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
     /** Of a snapshot that was verified before, so that a failure is a defect of the disk or the engine. */
     public static LoadedSnapshot load(SnapshotStore store, SnapshotId id) {
         Manifest manifest = store.manifest(id);
+        if (manifest == null) {
+            throw new Invariant.Violation("the snapshot at " + id.index() + " does not exist any more");
+        }
+        return loadVerified(store, manifest);
+    }
+
+    /** As above. */
+    public static LoadedSnapshot loadVerified(SnapshotStore store, Manifest manifest) {
         try {
-            if (manifest == null) {
-                throw new Invariant.Violation("the snapshot at " + id.index() + " does not exist any more");
-            }
             return load(store, manifest);
         } catch (IOException e) {
             throw new Invariant.Violation("a snapshot cannot be swapped in: " + e.getMessage());
@@ -71,6 +76,21 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
             store.condemn(manifest);
             return false;
         }
+    }
+
+    /**
+     * For a group that does not run: the state of the last orderly stop, if it is intact, later than {@code after}, and
+     * part of the log. Beginning there, changed code cannot give earlier commands new results.
+     */
+    public static @Nullable LoadedSnapshot saved(SnapshotStore store, long after, SnapshotStart.Entries log)
+            throws IOException {
+        Manifest saved = store.saved();
+        return saved != null
+                        && saved.index() > after
+                        && log.hash(saved.index()).equals(saved.hash())
+                        && keepIfIntact(store, saved)
+                ? load(store, saved)
+                : null;
     }
 
     public LoadedSnapshot underNewRules() {
@@ -157,10 +177,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
             String reason = "its manifest is missing or damaged";
             List<Manifest> damaged = new ArrayList<>();
             LoadedSnapshot loaded = null;
-            Entries held = index -> {
-                List<LogEntry> entry = log.log().read(index, index, 1);
-                return entry.isEmpty() ? Hash.ZERO : entry.get(0).hash();
-            };
+            Entries held = entriesOf(log);
             try {
                 for (Manifest manifest : store.manifests()) {
                     if (loaded == null
@@ -197,6 +214,13 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
                 LOG.warn("no snapshot is intact, the log is executed from its first entry");
             }
             return loaded;
+        }
+
+        public static Entries entriesOf(OpenedLog log) {
+            return index -> {
+                List<LogEntry> entry = log.log().read(index, index, 1);
+                return entry.isEmpty() ? Hash.ZERO : entry.get(0).hash();
+            };
         }
 
         /** The hash of an entry that the log holds, else {@link Hash#ZERO}. */

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +39,6 @@ public final class SnapshotStore {
     private static final String PENDING = "pending-";
     private static final String PART = ".part";
     private static final String DAMAGED = "damaged-";
-    private static final String ASIDE = "aside-";
 
     private final SnapshotFolder folder;
     private final ChunkFiles files;
@@ -49,8 +49,22 @@ public final class SnapshotStore {
     private volatile Executor importer = Runnable::run;
     private volatile PieceWindow window = new PieceWindow();
     private int drafted; // under this
-    private @Nullable Manifest aside; // under this
+    private final Map<Unlisted, Manifest> unlisted = new EnumMap<>(Unlisted.class); // under this
     private final AtomicInteger spooled = new AtomicInteger();
+
+    /** States that no log marks and no other member gets. The newest one of each kind is kept. */
+    enum Unlisted {
+        /** One that has differed, for an operator. */
+        ASIDE("aside-"),
+        /** That of the last orderly stop, for a start with changed code. */
+        SAVED("saved-");
+
+        private final String prefix;
+
+        Unlisted(String prefix) {
+            this.prefix = prefix;
+        }
+    }
 
     private SnapshotStore(SnapshotFolder folder, StoreCheckpoints checkpoints) {
         this.checkpoints = checkpoints;
@@ -68,8 +82,10 @@ public final class SnapshotStore {
         SnapshotStore store = new SnapshotStore(folder, checkpoints);
         for (String file : folder.list()) {
             store.files.found(file);
-            if (file.startsWith(ASIDE) && !file.endsWith(PART)) {
-                store.readAside(file);
+            for (Unlisted kind : Unlisted.values()) {
+                if (file.startsWith(kind.prefix) && !file.endsWith(PART)) {
+                    store.readUnlisted(kind, file);
+                }
             }
             if (file.startsWith(MANIFEST) && !file.endsWith(PART)) {
                 try {
@@ -79,21 +95,46 @@ public final class SnapshotStore {
                 }
             }
         }
-        store.published.values().forEach(each -> store.checkpointOf(each).ifPresent(checkpoints::trust));
+        Stream.concat(store.published.values().stream(), Stream.ofNullable(store.saved()))
+                .forEach(each -> store.checkpointOf(each).ifPresent(checkpoints::trust));
         return store;
     }
 
-    private void readAside(String file) throws IOException {
+    private void readUnlisted(Unlisted kind, String file) throws IOException {
         try {
-            aside = ManifestFile.decode(file.substring(ASIDE.length()), folder.read(file, ManifestFile.MAX_BYTES));
+            Bytes content = folder.read(file, ManifestFile.MAX_BYTES);
+            unlisted.put(kind, ManifestFile.decode(file.substring(kind.prefix.length()), content));
         } catch (DamagedSnapshotException e) {
-            LOG.warn("the state that was kept aside is damaged: {}", e.getMessage());
+            LOG.warn("the state in {} is damaged and not used: {}", file, e.getMessage());
         }
     }
 
     /** The name of the manifest of the state that was last kept aside; null if there is none. */
     public synchronized @Nullable String asideFile() {
-        return aside == null ? null : ASIDE + aside.file();
+        Manifest aside = unlisted.get(Unlisted.ASIDE);
+        return aside == null ? null : Unlisted.ASIDE.prefix + aside.file();
+    }
+
+    /** The state of the last orderly stop, until the log marks a later snapshot. */
+    public synchronized @Nullable Manifest saved() {
+        return unlisted.get(Unlisted.SAVED);
+    }
+
+    /** Durable when it returns. The chunks stay until the next {@link #sweep}. */
+    public synchronized void dropSaved() throws IOException {
+        if (saved() != null) {
+            deleteOthers(Unlisted.SAVED, "");
+            unlisted.remove(Unlisted.SAVED);
+        }
+    }
+
+    private void deleteOthers(Unlisted kind, String kept) throws IOException {
+        for (String file : folder.list()) {
+            if (file.startsWith(kind.prefix) && !file.equals(kept)) {
+                folder.delete(file);
+            }
+        }
+        folder.syncNames();
     }
 
     public StoreCheckpoints checkpoints() {
@@ -245,12 +286,12 @@ public final class SnapshotStore {
 
     /** Begins to write a snapshot or to fetch one. */
     synchronized Draft draft() {
-        return begin(new Draft(false));
+        return begin(new Draft(null));
     }
 
-    /** Begins to write a state that is only kept for an operator. It replaces the one that was kept before. */
-    synchronized Draft draftAside() {
-        return begin(new Draft(true));
+    /** Begins to write a state that replaces the earlier one of its kind. */
+    synchronized Draft draft(Unlisted kind) {
+        return begin(new Draft(kind));
     }
 
     private Draft begin(Draft draft) {
@@ -288,11 +329,11 @@ public final class SnapshotStore {
 
         private final Set<String> chunks = new TreeSet<>();
         private @Nullable String pending;
-        private final boolean forAside;
+        private final @Nullable Unlisted kind;
         private volatile String checkpoint = "";
 
-        private Draft(boolean forAside) {
-            this.forAside = forAside;
+        private Draft(@Nullable Unlisted kind) {
+            this.kind = kind;
         }
 
         /** Keeps the checkpoint of the durable store that belongs to this snapshot. */
@@ -366,8 +407,8 @@ public final class SnapshotStore {
 
         /** The names of the chunks become durable before the manifest, so a manifest never lacks a chunk. */
         void publish(Manifest manifest) throws IOException {
-            if (forAside) {
-                putAside(manifest);
+            if (kind != null) {
+                keepAs(kind, manifest);
                 return;
             }
             folder.syncNames();
@@ -383,18 +424,13 @@ public final class SnapshotStore {
             }
         }
 
-        private void putAside(Manifest manifest) throws IOException {
-            String name = ASIDE + manifest.file();
-            folder.syncNames();
-            replace(name, ManifestFile.encode(manifest));
-            for (String other : folder.list()) {
-                if (other.startsWith(ASIDE) && !other.equals(name)) {
-                    folder.delete(other);
-                }
-            }
+        private void keepAs(Unlisted as, Manifest manifest) throws IOException {
+            String name = as.prefix + manifest.file();
             folder.syncNames();
             synchronized (SnapshotStore.this) {
-                aside = manifest;
+                replace(name, ManifestFile.encode(manifest));
+                deleteOthers(as, name);
+                unlisted.put(as, manifest);
             }
         }
 
@@ -435,6 +471,10 @@ public final class SnapshotStore {
                 folder.delete(file);
             }
         }
+        Manifest saved = saved();
+        if (saved != null && saved.index() <= marked) {
+            dropSaved();
+        }
         long newer = countFrom(marked + 1);
         prune((int) Math.max(newer + 2, oldest == 0 ? 0 : countFrom(oldest)), pinned);
     }
@@ -467,7 +507,7 @@ public final class SnapshotStore {
 
     /** Removes the chunks that no snapshot, no transfer and no writer needs, such as those of an interrupted one. */
     public synchronized void sweep() throws IOException {
-        List<Manifest> kept = Stream.concat(published.values().stream(), Stream.ofNullable(aside))
+        List<Manifest> kept = Stream.concat(published.values().stream(), unlisted.values().stream())
                 .toList();
         Set<String> needed = new TreeSet<>();
         kept.forEach(m -> m.chunks().forEach(c -> needed.add(c.file())));

@@ -149,12 +149,29 @@ public final class SnapshotWriter {
     /** As {@link #writeNow}, for a state that is about to be replaced. No replica ever starts from it. */
     public static void writeAside(SnapshotStore store, FrozenGroup frozen, WriteJob.Metadata metadata)
             throws IOException {
-        WriteJob job = new WriteJob(store.draftAside(), frozen, metadata);
+        WriteJob job = new WriteJob(store.draft(SnapshotStore.Unlisted.ASIDE), frozen, metadata);
         try {
             complete(job);
         } finally {
             // Also removes the chunks of the state that was kept before.
             job.discard();
+        }
+    }
+
+    /** Writes {@link SnapshotStore#saved} without pauses. Blocks until that is done, or until {@link #stop}. */
+    public void save(FrozenGroup frozen, WriteJob.Metadata metadata) throws IOException {
+        WriteJob job = new WriteJob(store.draft(SnapshotStore.Unlisted.SAVED), frozen, metadata);
+        try {
+            boolean done = false;
+            while (!done && !stopped) {
+                done = job.step() != null;
+            }
+        } finally {
+            if (stopped) {
+                job.abandon();
+            } else {
+                job.discard();
+            }
         }
     }
 

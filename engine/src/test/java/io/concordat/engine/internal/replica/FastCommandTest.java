@@ -19,6 +19,7 @@ import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.disk.InMemoryDisk;
 import io.concordat.engine.internal.apply.Applier;
+import io.concordat.engine.internal.context.ConfirmedStates;
 import io.concordat.engine.internal.context.GroupCounters;
 import io.concordat.engine.internal.context.GroupParts;
 import io.concordat.engine.internal.context.NodeParts;
@@ -83,7 +84,14 @@ class FastCommandTest {
             FixedEpoch epochs = new FixedEpoch(setup);
             OpenedGroup opened = new GroupOpener(setup, epochs, 1).openAll().get(0);
             NodeParts node = new NodeParts(
-                    setup, epochs, null, stage.newLoop("read"), null, new SharedByGroups(setup), reason -> {});
+                    setup,
+                    epochs,
+                    null,
+                    stage.newLoop("read"),
+                    null,
+                    new SharedByGroups(setup),
+                    new ConfirmedStates(setup.disk(), setup.runtime()),
+                    reason -> {});
 
             ReplicaContext home = new ReplicaContext(
                     new GroupParts(node, opened, new PeerTraffic(node, opened.known())), opened.start());

@@ -134,6 +134,11 @@ public final class DifferingMembers {
             damage.inflict(++damages);
         }
         cluster.tally.countInHandovers(DAMAGED_STATES, 1);
+        if (context.random.chance(0.3)) {
+            // The damage then strikes while the log is executed again, as changed code does.
+            node.crash();
+            node.start();
+        }
     }
 
     /** After the faults: the first change lets in a member with other files, and all states become equal. */

@@ -9,6 +9,7 @@ import io.concordat.protocol.Protocol;
 import io.concordat.runtime.internal.ChargesPeers;
 import io.concordat.runtime.internal.PeerAccount;
 import io.concordat.runtime.internal.ResizableCache;
+import io.concordat.runtime.internal.SignsCheckpoints;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -17,7 +18,8 @@ import java.util.function.IntFunction;
  * Forwards every method that the engine calls. A decorator that implemented {@link Protocol} directly would silently
  * replace the decorated protocol's behaviour with the interface's defaults.
  */
-public abstract class ForwardingProtocol implements Protocol, ChargesPeers, RequestWatcher, ResizableCache {
+public abstract class ForwardingProtocol
+        implements Protocol, SignsCheckpoints, ChargesPeers, RequestWatcher, ResizableCache {
     protected abstract Protocol delegate();
 
     @Override
@@ -103,6 +105,20 @@ public abstract class ForwardingProtocol implements Protocol, ChargesPeers, Requ
     @Override
     public void announceCommit() {
         delegate().announceCommit();
+    }
+
+    @Override
+    public void stateConfirmedAt(long index) {
+        if (delegate() instanceof SignsCheckpoints signer) {
+            signer.stateConfirmedAt(index);
+        }
+    }
+
+    @Override
+    public void withholdCheckpoints(boolean withholds) {
+        if (delegate() instanceof SignsCheckpoints signer) {
+            signer.withholdCheckpoints(withholds);
+        }
     }
 
     @Override

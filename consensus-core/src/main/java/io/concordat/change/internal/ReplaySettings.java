@@ -1,0 +1,42 @@
+package io.concordat.change.internal;
+
+import io.concordat.config.Settings;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The settings of a node for a log that changed code executes again. */
+public final class ReplaySettings {
+    public static final String ACCEPT = "replay.accept";
+    public static final String SAVE_TIMEOUT = "replay.save-timeout";
+    public static final String DEFAULT_SAVE_TIMEOUT = "2s";
+    static final List<String> KEYS = List.of(ACCEPT, SAVE_TIMEOUT);
+
+    private ReplaySettings() {}
+
+    /** How long an orderly stop may spend on saving states. */
+    public static long saveNanos(Settings settings) {
+        return settings.durationNanos(SAVE_TIMEOUT, DEFAULT_SAVE_TIMEOUT);
+    }
+
+    /** Whether the operator accepts another state than the confirmed one. The index makes that consent expire. */
+    public static boolean accepts(Settings settings, String group, long index) {
+        return Stream.of(settings.text(ACCEPT, "").split(",", -1))
+                .map(String::strip)
+                .anyMatch(item -> item.equals("all") || acceptedUpTo(item, group + "@") >= index);
+    }
+
+    private static long acceptedUpTo(String item, String prefix) {
+        String number = item.startsWith(prefix) ? item.substring(prefix.length()) : "";
+        return number.matches("\\d{1,18}") ? Long.parseLong(number) : 0;
+    }
+
+    /** For a replay that differs at {@code index}: the cause, and the ways out. */
+    public static String refusal(String group, long index) {
+        return "executing the log again gives another state than a quorum has confirmed at index " + index
+                + ", so acknowledged results would change. The state machine was changed without a new version(), or"
+                + " is not deterministic. Start the previous code, run `concordat snapshot save --all` or stop it in"
+                + " an orderly way, and deploy again; or give the new code a new version(). To accept the new results"
+                + " instead, start with " + ACCEPT + " = \"" + group + "@" + index
+                + "\" (docs/use/machine-failures.md)";
+    }
+}
