@@ -117,6 +117,23 @@ tests:
         exp_alerts:
           - exp_labels: {job: concordat, group: main, severity: warning}
             exp_annotations: {summary: "Group main changes its leader often. Disks or links are too slow for its timeouts."}
+  # Rotation is no alert, but more changes than it explains are one.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_term{job="concordat",node="1",group="main"}', values: 0+12x20}
+      - {series: 'concordat_rotation_seconds{job="concordat",node="1",group="main"}', values: 5x20}
+      - {series: 'concordat_term{job="concordat",node="1",group="hourly"}', values: 0+1x20}
+      - {series: 'concordat_rotation_seconds{job="concordat",node="1",group="hourly"}', values: 3600x20}
+      - {series: 'concordat_term{job="concordat",node="1",group="exempt"}', values: 0+1x20}
+      - {series: 'concordat_rotation_seconds{job="concordat",node="1",group="exempt"}', values: 0+0x20}
+    alert_rule_test:
+      - alertname: ConcordatFrequentLeaderChanges
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {job: concordat, group: hourly, severity: warning}
+            exp_annotations: {summary: "Group hourly changes its leader often. Disks or links are too slow for its timeouts."}
+          - exp_labels: {job: concordat, group: exempt, severity: warning}
+            exp_annotations: {summary: "Group exempt changes its leader often. Disks or links are too slow for its timeouts."}
   # A disk that is steady for an hour, and then fills.
   - interval: 1m
     input_series:

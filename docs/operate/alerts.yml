@@ -93,8 +93,11 @@ groups:
         annotations:
           summary: "Node {{ or $labels.exported_node $labels.node }} has received contradictory messages from a member. Run concordat evidence ls."
 
+      # The turns of a rotation do not count.
       - alert: ConcordatFrequentLeaderChanges
-        expr: max by (job, group) (changes(concordat_term[15m])) > 4
+        expr: |
+          max by (job, group) (changes(concordat_term[15m])) > 4 unless
+            max by (job, group) (changes(concordat_term[15m])) <= 4 + 900 / min by (job, group) (max_over_time(concordat_rotation_seconds[15m]) > 0)
         for: 1m
         labels: {severity: warning}
         annotations:

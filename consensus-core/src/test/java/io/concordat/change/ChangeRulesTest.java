@@ -59,6 +59,12 @@ class ChangeRulesTest {
         Configuration rotating = three.next().withSetting("pbft.rotation-interval", "60s");
         assertThat(ChangeRules.violation(three, rotating.withRevision(4))).contains("needs engine revision 5");
         assertThat(ChangeRules.violation(three, rotating.withRevision(5))).isNull();
+        for (Configuration next : List.of(
+                rotating.withSetting("pbft.rotation-exempt", "main"),
+                rotating.withSetting("pbft.replace-slow-primary", "false"))) {
+            assertThat(ChangeRules.violation(three, next.withRevision(6))).contains("needs engine revision 7");
+            assertThat(ChangeRules.violation(three, next.withRevision(7))).isNull();
+        }
     }
 
     @Test

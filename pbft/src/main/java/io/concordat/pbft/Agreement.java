@@ -119,6 +119,11 @@ final class Agreement {
         return proposed.getOrDefault(bundle.digest(), 0L) > execution.executed();
     }
 
+    /** At the primary. */
+    long lastProposed() {
+        return next - 1;
+    }
+
     /** Whether the primary has proposed a slot that is not executed here. */
     boolean inFlight() {
         return Math.max(offered, reproposed) > execution.executed();

@@ -17,6 +17,7 @@ import io.concordat.protocol.ProtocolStart;
  *
  * @param firstIndex the first entry of the epoch, which counts as a stable checkpoint without proof
  * @param complains whether the revision has the COMPLAINT message
+ * @param replacesSlow whether {@link SlowPrimary} and {@link PrimaryDisk} are in use
  * @param requestNanos T, the patience of {@link PrimaryMonitor} in a calm group
  * @param longestNanos the longest that its timer runs in real time
  * @param rotationNanos the agreed length of a turn; {@link Long#MAX_VALUE} without rotation
@@ -31,6 +32,7 @@ import io.concordat.protocol.ProtocolStart;
 record PbftConfig(
         long firstIndex,
         boolean complains,
+        boolean replacesSlow,
         long requestNanos,
         long longestNanos,
         long rotationNanos,
@@ -59,7 +61,7 @@ record PbftConfig(
     private static final int MAX_CHECKPOINT_EVERY = 1_024;
     private static final int OPEN = 4;
     /** 256 KiB/s, see {@link #transitNanos}. */
-    private static final long NANOS_PER_BYTE = 1_000_000_000L / (256 << 10);
+    static final long NANOS_PER_BYTE = 1_000_000_000L / (256 << 10);
     /** An upper bound for what a frame adds to a message. */
     private static final int FRAME_HEADER = 1_024;
 
@@ -69,6 +71,7 @@ record PbftConfig(
         return new PbftConfig(
                 ProtocolStart.firstIndex(settings),
                 EpochSettings.decode(settings).revision() >= Complaints.SINCE_REVISION,
+                Rotation.replacesSlow(settings),
                 request,
                 Math.max(LEAST_BOUND_NANOS, request << MAX_DOUBLINGS),
                 Rotation.intervalNanos(settings),

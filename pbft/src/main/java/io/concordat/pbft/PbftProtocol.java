@@ -60,6 +60,8 @@ public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPe
     private final PendingRequests requests;
     private final PrimaryMonitor monitor;
     private final Incumbency incumbency;
+    private final SlowPrimary slow;
+    private final PrimaryDisk disk;
     private final SlotExecution execution;
     private final Agreement agreement;
     private final Checkpoints checkpoints;
@@ -96,6 +98,8 @@ public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPe
         this.monitor = new PrimaryMonitor(core.config);
         this.contact = new PeerContact(core);
         this.incumbency = new Incumbency(core, contact);
+        this.slow = new SlowPrimary(core, execution);
+        this.disk = new PrimaryDisk(core);
         this.agreement = new Agreement(core, execution, contact);
         this.checkpoints = new Checkpoints(core, execution);
         this.stall = new StallWatch(core, execution, checkpoints);
@@ -131,6 +135,7 @@ public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPe
         filter.update();
         core.writes.issued(core.out.flush(execution.tail(), effects));
         retransmission.stepped();
+        disk.stepped(agreement.lastProposed(), execution.executed());
     }
 
     private void announceIntake() {
@@ -145,7 +150,10 @@ public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPe
     private void watchPrimary() {
         core.time.excuse(monitor.uncounted(core.now()), core.now());
         long round = changer.newViewDue() ? 0 : requests.round();
+        Standing standing = standing();
         incumbency.tick(round);
+        slow.tick(core.view.votes() && requests.watchesRequests() ? round : 0, standing);
+        String fault = changer.fault();
         int primary = core.view.primary();
         Awaited ofView = round == 0 ? Awaited.NOTHING : Awaited.ROUND;
         boolean idle = requests.watchesRequests() && !agreement.inFlight() && execution.executed() == executedAtTick;
@@ -158,12 +166,12 @@ public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPe
                         changer.newViewDue() ? Awaited.NEW_VIEW : ofView,
                         round,
                         round == 0 ? 0 : requests.roundBytes(),
-                        standing(),
+                        standing,
                         idle && core.view.active(),
                         contact.heardAt(primary),
-                        changer.fault()));
+                        fault == null && slow.suspected() ? SlowPrimary.REASON : fault));
         handedAtTick = execution.handed();
-        boolean atOnce = round != 0 && round != roundAtTick && passesOnAtOnce();
+        boolean atOnce = round != 0 && round != roundAtTick && (slow.doubted() || passesOnAtOnce());
         roundAtTick = round;
         if ((monitor.takeForward() || atOnce) && core.view.active() && primary != core.self) {
             requests.forward(primary, execution.executed());
@@ -203,6 +211,8 @@ public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPe
             return "has handed over or restarted";
         } else if (avoidsLeading) {
             return "has another state than a quorum";
+        } else if (disk.staysSlow()) {
+            return "has a disk that is far slower than those of the others";
         } else if (core.config.rotates() && core.now() - core.view.since() < core.config.requestNanos() / 2) {
             return null; // the last primary may have left it behind on purpose, to take its turn away
         }
@@ -225,6 +235,7 @@ public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPe
     /** Ends a step. {@code low}: the stable checkpoint before it. */
     private void finish(long low) {
         agreement.settle();
+        slow.stepped(agreement.inFlight());
         if (core.view.active() || changer.newViewDue()) {
             incumbency.stepped(execution.executed() > executed);
         }
@@ -655,6 +666,7 @@ public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPe
         @Override
         public void on(int sender, StateReply message) {
             recovery.received(sender, message);
+            slow.received(sender, message);
         }
     }
 

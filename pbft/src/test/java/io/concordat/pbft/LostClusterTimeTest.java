@@ -124,11 +124,13 @@ class LostClusterTimeTest {
         assertThat(group.now - began).as("the time for 100 slots").isLessThan(10 * SECOND);
     }
 
+    /** Only the primary gets the requests. Backups that held them would replace it as plainly slow. */
     private void proposeWithDelay(long millis) {
         group.lose(f -> f.message() instanceof PrePrepare);
         for (int batch = 0; batch < 60; batch++) {
             group.sent.clear();
-            group.requests(1);
+            group.propose(1, 200 + batch);
+            group.settle();
             List<Flight> proposals = group.sent.stream()
                     .filter(f -> f.message() instanceof PrePrepare)
                     .toList();

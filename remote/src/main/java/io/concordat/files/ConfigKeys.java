@@ -126,7 +126,14 @@ public final class ConfigKeys {
                             + " while views keep failing."),
             ConfigKey.of(CLUSTER, DURATION, Rotation.KEY, "", "1s to 86400s")
                     .means("How long a member stays the primary of a busy group before the next one takes over."
-                            + " By default, a primary stays until it fails."),
+                            + " This bounds the harm of a malicious primary, and 5s is recommended against one. By"
+                            + " default, a primary stays until it fails or is plainly slow."),
+            ConfigKey.of(CLUSTER, TEXT, Rotation.EXEMPT, "")
+                    .means("The groups whose primaries do not take turns, separated by commas. An entry that ends"
+                            + " with * stands for all names with that beginning."),
+            ConfigKey.of(CLUSTER, FLAG, Rotation.REPLACE_SLOW, "")
+                    .means("Whether a primary is replaced when it stays far slower than the other members. By"
+                            + " default, it is."),
             ConfigKey.of(CLUSTER, NUMBER, "pbft.checkpoint-interval", "64", "8 to 1024")
                     .means("The number of slots between two checkpoints. At most twice as many slots are under"
                             + " agreement at one time."),

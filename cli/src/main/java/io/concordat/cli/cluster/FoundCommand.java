@@ -1,6 +1,7 @@
 package io.concordat.cli.cluster;
 
 import io.concordat.approval.internal.Threshold;
+import io.concordat.change.internal.Rotation;
 import io.concordat.cli.GroupSize;
 import io.concordat.cli.Output;
 import io.concordat.cli.ProtocolName;
@@ -95,6 +96,12 @@ public final class FoundCommand extends ResultCommand {
         String advice = GroupSize.advice(protocol, lines.size());
         if (!advice.isEmpty()) {
             Output.say("note: " + advice + ".");
+        }
+        if (protocol.equals("pbft") && settings.getOrDefault(Rotation.KEY, "").isEmpty()) {
+            Output.say("note: without rotation, a malicious primary can slow the cluster down until it is dismissed. "
+                    + (dryRun
+                            ? "To bound that, all parties add --set " + Rotation.KEY + "=5s."
+                            : "To bound that, run `concordat config set " + Rotation.KEY + " 5s`."));
         }
         output.result(
                 Json.object(

@@ -228,6 +228,12 @@ public final class StatusCommand extends ClientCommand {
                     Instant.ofEpochMilli(status.getCertificates().getExpiresMillis())
                             .toString());
         }
+        if (status.getRotationMillis() != 0) {
+            row.put("rotationMillis", status.getRotationMillis());
+        }
+        if (!status.getLastViewChange().isEmpty()) {
+            row.put("lastViewChange", status.getLastViewChange());
+        }
         if (status.getDifferedAt() != 0) {
             row.put("differedAt", status.getDifferedAt());
         }

@@ -3,29 +3,59 @@ package io.concordat.change.internal;
 import io.concordat.change.Configuration;
 import io.concordat.config.Settings;
 import io.concordat.error.internal.Advice;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The agreed setting with which PBFT primaries take turns. */
+/** The agreed settings by which a PBFT primary makes way although it has not failed. */
 public final class Rotation {
     public static final String KEY = "pbft.rotation-interval";
+    public static final String EXEMPT = "pbft.rotation-exempt";
+    public static final String REPLACE_SLOW = "pbft.replace-slow-primary";
 
     private static final int SINCE_REVISION = 5;
+    private static final int OTHERS_SINCE_REVISION = 7;
 
     private Rotation() {}
 
     /** {@link Long#MAX_VALUE} while rotation is off. */
     public static long intervalNanos(Settings settings) {
-        return isOn(settings) ? settings.durationNanos(KEY, "") : Long.MAX_VALUE;
+        return isSet(settings, KEY) ? settings.durationNanos(KEY, "") : Long.MAX_VALUE;
     }
 
-    /** Release 0.4 does not know the key. */
+    /** The settings for the protocol of {@code group}, which lack the interval if that group is exempt. */
+    public static Settings forGroup(Settings settings, String group) {
+        if (Stream.of(settings.text(EXEMPT, "").split("[,\\s]+", -1)).noneMatch(entry -> matches(entry, group))) {
+            return settings;
+        }
+        TreeMap<String, String> values = new TreeMap<>(settings.values());
+        values.remove(KEY);
+        return new Settings(values);
+    }
+
+    private static boolean matches(String entry, String group) {
+        return entry.endsWith("*") ? group.startsWith(entry.substring(0, entry.length() - 1)) : group.equals(entry);
+    }
+
+    /** Never in a revision that cannot switch it off. {@code epoch}: settings that carry an {@link EpochStart}. */
+    public static boolean replacesSlow(Settings epoch) {
+        return EpochSettings.decode(epoch).revision() >= OTHERS_SINCE_REVISION
+                && (!isSet(epoch, REPLACE_SLOW) || epoch.flag(REPLACE_SLOW, true));
+    }
+
+    /** Earlier releases do not know the keys. */
     static @Nullable String violation(Configuration next) {
-        return isOn(next.settings()) && next.revision() < SINCE_REVISION
-                ? Advice.with(KEY + " needs engine revision " + SINCE_REVISION, "Run `concordat upgrade` first.")
-                : null;
+        for (String key : List.of(KEY, EXEMPT, REPLACE_SLOW)) {
+            int since = key.equals(KEY) ? SINCE_REVISION : OTHERS_SINCE_REVISION;
+            if (isSet(next.settings(), key) && next.revision() < since) {
+                return Advice.with(key + " needs engine revision " + since, "Run `concordat upgrade` first.");
+            }
+        }
+        return null;
     }
 
-    private static boolean isOn(Settings settings) {
-        return !settings.text(KEY, "").isEmpty();
+    private static boolean isSet(Settings settings, String key) {
+        return !settings.text(key, "").isEmpty();
     }
 }

@@ -18,11 +18,18 @@ public final class TransferTime {
     /** A bundle of this size is still large enough to be measured. */
     private static final int LEAST_BUNDLE_BYTES = 4 * LEAST_MEASURED_BYTES;
 
+    /** While answers are slow, one small bundle in this time goes to all members at once. */
+    private static final long SAMPLE_NANOS = 500_000_000;
+
     private final long attemptNanos;
     private long lastBytes = LEAST_MEASURED_BYTES;
     private long lastNanos;
     /** Without a vain wait for the primary. That wait says nothing about the link, and would double each time. */
     private long lastNanosOfGroup;
+    /** The recent mean of bundles that are too small to measure the link. */
+    private long smallNanos;
+
+    private long nextSampleAt = Long.MIN_VALUE;
 
     public TransferTime(long attemptNanos) {
         this.attemptNanos = attemptNanos;
@@ -39,6 +46,8 @@ public final class TransferTime {
             lastBytes = bytes;
             lastNanos = nanos;
             lastNanosOfGroup = nanos > aloneNanos ? nanos - aloneNanos : nanos;
+        } else {
+            smallNanos += (nanos - smallNanos) / 8;
         }
     }
 
@@ -53,6 +62,11 @@ public final class TransferTime {
      * primary can make bundles take as long as it likes, so the backups keep half of the time to {@code deadline}.
      */
     public long aloneUntil(long now, long usualNanos, long bytes, long deadline) {
+        if (bytes < LEAST_MEASURED_BYTES && smallNanos > usualNanos / 5 && now >= nextSampleAt) {
+            // Backups can judge the pace of their primary only by requests that they hold.
+            nextSampleAt = now + SAMPLE_NANOS;
+            return now;
+        }
         long measured = (Math.min(deadline, now + 2 * scaled(lastNanosOfGroup, bytes)) - now) / 2;
         return now + Math.max(usualNanos * (1 + Math.min(4, bytes / BYTES_PER_SECOND)), measured);
     }

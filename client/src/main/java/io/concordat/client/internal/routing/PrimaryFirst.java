@@ -51,7 +51,7 @@ final class PrimaryFirst {
     /** A copy does not prolong the wait. Otherwise the backups might never learn that the primary ignores a bundle. */
     void send(Frame frame, Bytes session, long first, long aloneUntil) {
         Optional<GroupConnection> primary = primary();
-        if (primary.isEmpty()) {
+        if (primary.isEmpty() || aloneUntil <= clock.monotonicNanos()) {
             toAllBut(0, frame);
             return;
         }

@@ -171,6 +171,26 @@ class PrimaryFirstTest {
         assertThat(received).containsExactly("1 receives c", "3 receives c", "4 receives c");
     }
 
+    @Test
+    void whileAnswersAreSlowTheBackupsGetASampleOfTheSmallBundlesAtOnce() {
+        names(1, 2);
+        names(3, 2);
+        IntStream.range(0, 8).forEach(answer -> transfers.waited(100, 100_000_000, ALONE.toNanos()));
+
+        send("large", 1, 20_000, Long.MAX_VALUE);
+        send("a", 2);
+        send("b", 3);
+
+        assertThat(received)
+                .containsExactly(
+                        "2 receives large",
+                        "1 receives a",
+                        "2 receives a",
+                        "3 receives a",
+                        "4 receives a",
+                        "2 receives b");
+    }
+
     private void send(String text, long first) {
         send(text, first, 0, Long.MAX_VALUE);
     }

@@ -28,4 +28,7 @@ public final class GroupCounters {
         requestTimes = requestTimes.andThen(ofRequests);
         batchTimes = batchTimes.andThen(ofBatches);
     }
+
+    /** Why this member has last left a view of PBFT; empty if it never has. */
+    public volatile String lastViewChange = "";
 }

@@ -6,7 +6,7 @@ import io.concordat.protocol.Effect;
 import io.concordat.runtime.internal.Logs;
 import org.slf4j.Logger;
 
-/** Logs one line for each new leader, and for each time this member gives up its leader. */
+/** Logs one line for each new leader, and for each time this member gives up its leader. Keeps the reason. */
 final class LeaderLog {
     private static final Logger LOG = Logs.of(LeaderLog.class);
 
@@ -18,6 +18,18 @@ final class LeaderLog {
         }
         String term = context.everyMember() ? "view" : "term";
         String group = context.group().name();
+        if (!change.reason().isEmpty()) {
+            LOG.info(
+                    "group {}: this node has left {} {} and asks for another leader: {}",
+                    group,
+                    term,
+                    before.term(),
+                    change.reason());
+            if (context.everyMember()) {
+                context.parts().counters.lastViewChange = "left view " + before.term() + " of epoch "
+                        + context.history().epoch() + ": " + change.reason();
+            }
+        }
         if (change.leader() != 0) {
             String leader = context.history()
                     .roster()
@@ -25,13 +37,6 @@ final class LeaderLog {
                     .map(MemberNames::shown)
                     .orElse(Integer.toString(change.leader()));
             LOG.info("group {}: node {} leads {} {}", group, leader, term, change.term());
-        } else if (!change.reason().isEmpty()) {
-            LOG.info(
-                    "group {}: this node has left {} {} and asks for another leader: {}",
-                    group,
-                    term,
-                    before.term(),
-                    change.reason());
         }
     }
 }

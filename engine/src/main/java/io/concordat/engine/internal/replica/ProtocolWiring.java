@@ -1,6 +1,8 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.Rotation;
+import io.concordat.config.Settings;
 import io.concordat.crypto.Envelope;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.EnrolledKeys;
@@ -42,6 +44,8 @@ final class ProtocolWiring {
         LoadedSnapshot state = start.restored();
         long boundary = context.boundary().index();
         boolean first = context.history().epoch() == 0;
+        Settings settings =
+                Rotation.forGroup(context.setup().settings(), context.group().name());
         return new ProtocolStart(
                 context.self(),
                 context.groupContext(),
@@ -62,9 +66,7 @@ final class ProtocolWiring {
                 log.lastProposedNanos(),
                 context.incarnations().incarnation(),
                 log.log().nextIoSeq(),
-                first
-                        ? context.setup().settings()
-                        : ProtocolStart.ofEpoch(context.setup().settings(), boundary + 1, start.firstLeader()),
+                first ? settings : ProtocolStart.ofEpoch(settings, boundary + 1, start.firstLeader()),
                 context.limits(),
                 context.setup().runtime().random().split(),
                 context.counters().counting(context.setup().signer()),

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.replica;
 import io.concordat.api.Condition;
 import io.concordat.bytes.Hash;
 import io.concordat.change.internal.Release;
+import io.concordat.change.internal.Rotation;
 import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.GroupCounters;
@@ -34,6 +35,7 @@ final class StatusReporter {
     private final ReplicaSnapshots snapshots;
     private final Backpressure backpressure;
     private final Readiness readiness;
+    private final long rotationMillis;
     private final Budget waiting = new Budget(MAX_WAITING);
 
     /** The requests that hold a part of {@link #waiting}. Under itself. */
@@ -55,6 +57,9 @@ final class StatusReporter {
         this.snapshots = snapshots;
         this.backpressure = backpressure;
         this.readiness = readiness;
+        long turn = Rotation.intervalNanos(
+                Rotation.forGroup(context.setup().settings(), context.group().name()));
+        this.rotationMillis = context.everyMember() && turn != Long.MAX_VALUE ? turn / 1_000_000 : 0;
     }
 
     /**
@@ -182,6 +187,8 @@ final class StatusReporter {
                 .setRequestNanos(counters.requestNanos.sum())
                 .setApplyNanos(counters.applyNanos.sum())
                 .setByzantineReports(context.counters().byzantineReports.sum())
+                .setLastViewChange(counters.lastViewChange)
+                .setRotationMillis(rotationMillis)
                 .setDifferedAt(context.parts().standing.differsAt())
                 .setStateBytes(applier.room.ofGroup().bytes())
                 .setStateLimitBytes(applier.room.ofGroup().limit().bytes())

@@ -110,6 +110,9 @@ public final class HttpPort implements AutoCloseable {
             group.put("appliedIndex", status.getAppliedIndex());
             group.put("ready", status.getConditionsCount() == 0);
             group.put("conditions", status.getConditionsMap());
+            if (!status.getLastViewChange().isEmpty()) {
+                group.put("lastViewChange", status.getLastViewChange());
+            }
             groups.add(group);
         }
         return Json.of(Json.object("node", node.id(), "groups", groups));

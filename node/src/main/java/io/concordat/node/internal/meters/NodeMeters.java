@@ -33,6 +33,7 @@ final class NodeMeters {
             gauge("leader", "1 at the member that leads", s -> s.getLeader() == s.getNode() ? 1 : 0),
             gauge("ready", "1 while the member is able to serve", s -> s.getConditionsCount() == 0 ? 1 : 0),
             gauge("term", "Raft's term or PBFT's view; each change of leader or view raises it", StatusReply::getTerm),
+            gauge("rotation.seconds", "agreed turn of a PBFT primary; 0 for none", s -> s.getRotationMillis() / 1e3),
             gauge("commit.index", "last batch known to be committed", StatusReply::getCommitIndex),
             gauge("applied.index", "last batch executed", StatusReply::getAppliedIndex),
             gauge(
