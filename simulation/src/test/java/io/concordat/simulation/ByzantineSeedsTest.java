@@ -2,12 +2,14 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.config.Settings;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
 import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import io.concordat.simulation.internal.byzantine.ByzantineKind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +22,11 @@ class ByzantineSeedsTest {
     @ParameterizedTest
     @EnumSource(ByzantineKind.class)
     void oneByzantineReplicaOfFourIsToleratedAndDetected(ByzantineKind kind) {
-        Simulation simulation = with(1, List.of(ByzantineHosts.behaviour(kind))).faults("none");
+        // Without faults, only rotation gives that behaviour a view change to delay.
+        Map<String, String> settings =
+                kind == ByzantineKind.LATE_VIEWS ? Map.of("pbft.rotation-interval", "1s") : Map.of();
+        Simulation simulation =
+                with(1, List.of(ByzantineHosts.behaviour(kind))).faults("none").settings(Settings.of(settings));
         boolean shown = false;
         // Some behaviours need the primary, or a replica that asks for slots, which not every seed has.
         for (long seed = 1; seed <= (shown ? Seeds.last(1, 6) : 12); seed++) {

@@ -1,0 +1,92 @@
+package io.concordat.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.simulation.internal.robustness.FaultTable;
+import io.concordat.simulation.internal.robustness.LastingFault;
+import io.concordat.simulation.internal.robustness.RobustnessRun;
+import io.concordat.simulation.internal.robustness.ServiceLevel;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What correct clients still get from a PBFT group while one fault lasts, compared with the time before it. */
+@Tag("slow")
+class RobustnessTest {
+    private static final Duration TURN = Duration.ofSeconds(5);
+    private static final Map<String, String> ROTATION = Map.of("pbft.rotation-interval", "5s");
+
+    /** The member sends 96 MB to each of the others, and each group alone would have room for its part. */
+    private static final long MOST_PEER_BYTES = 32 << 20;
+
+    @Test
+    void aMaliciousPrimaryCostsOnlyItsOwnTurn() {
+        assertBoundedByTurns(FaultTable.named("2:pretended-loss+late-views+stalled-proposals+transit"), 1);
+    }
+
+    @Tag("nightly")
+    @ParameterizedTest
+    @MethodSource
+    void rotationBoundsEveryFault(String name) {
+        assertBoundedByTurns(FaultTable.named(name), 2);
+    }
+
+    static Stream<String> rotationBoundsEveryFault() {
+        return Stream.concat(
+                        FaultTable.ROWS.stream(), LongStream.rangeClosed(1, 10).mapToObj(FaultTable::combination))
+                .map(LastingFault::name);
+    }
+
+    @Test
+    void aPrimaryWithASlowDiskIsReplacedWithoutRotation() {
+        RobustnessRun run = new RobustnessRun(FaultTable.named("slow-disk"), Map.of());
+        assertThat(run.measure(Duration.ofSeconds(5)).percent()).isLessThan(40);
+
+        assertThat(run.measure(Duration.ofSeconds(20)).views()).isEqualTo(1);
+
+        assertServed(run.measure(Duration.ofSeconds(2)), 85);
+    }
+
+    /** Four keys of five get 80 % of the state machine. */
+    @ParameterizedTest
+    @CsvSource({"4:forward-flood, 72", "flood-to-all, 72", "invented-sessions, 90"})
+    void aFloodGetsAtMostTheShareOfOneKeyAndEndsNoView(String name, int leastPercent) {
+        ServiceLevel level = new RobustnessRun(FaultTable.named(name), Map.of()).measure(Duration.ofSeconds(10));
+
+        assertServed(level, leastPercent);
+        assertThat(level.views()).isZero();
+    }
+
+    @Test
+    void unwantedBatchesDoNotHoldUpTheVerificationOfProposals() {
+        assertServed(
+                new RobustnessRun(FaultTable.named("4:unwanted-batches"), Map.of()).measure(Duration.ofSeconds(2)), 70);
+    }
+
+    @Test
+    void whatAPeerOccupiesDoesNotGrowWithTheGroups() {
+        ServiceLevel level = new RobustnessRun(FaultTable.named("4:hoarding"), Map.of()).measure(Duration.ofSeconds(3));
+
+        assertServed(level, 70);
+        assertThat(level.peerBytes()).isBetween(1L << 20, MOST_PEER_BYTES);
+    }
+
+    private static void assertBoundedByTurns(LastingFault fault, long cycles) {
+        ServiceLevel level = new RobustnessRun(fault, ROTATION).measure(TURN.multipliedBy(cycles * fault.members()));
+
+        assertServed(level, fault.members() == 4 ? 70 : 65);
+    }
+
+    private static void assertServed(ServiceLevel level, int leastPercent) {
+        assertThat(level.violations()).isEmpty();
+        assertThat(level.percent()).as("%s", level).isGreaterThanOrEqualTo(leastPercent);
+        assertThat(level.worstClientPercent()).as("%s", level).isGreaterThanOrEqualTo(50);
+        assertThat(level.failures()).as("%s", level).isZero();
+    }
+}
