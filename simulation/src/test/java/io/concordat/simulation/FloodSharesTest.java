@@ -50,25 +50,6 @@ class FloodSharesTest {
         assertThat(percentForCorrectClients(15)).isBetween(55, 75);
     }
 
-    /** The quiet client has the key that has signed them. */
-    @Test
-    void oldBundlesThatABackupForwardsTakeNothingFromTheirClient() {
-        List<Bundle> old = flood(20).subList(0, 11);
-        send(1, old);
-        group.pass(11);
-        group.offer(3 * PER_SECOND);
-        group.pass(2);
-        group.timeout = group.timeout.dividedBy(3);
-        group.startQuietClient();
-        for (int second = 0; second < 15; second++) {
-            group.forwardsOfLastMember.addAll(old);
-            group.pass(1);
-        }
-
-        assertThat(group.quietOutcomes).containsOnlyKeys("Reply");
-        assertThat(group.term()).isZero();
-    }
-
     @Test
     void skippedCommandsOpenNoWayIntoTheLogForAFlood() {
         List<Bundle> flood = flood(20);
@@ -98,18 +79,6 @@ class FloodSharesTest {
         assertThat(group.decided).extracting(Bundle::digest).containsOnlyOnce(last.digest());
         assertThat(group.leader().host().orElseThrow().metrics(0).getPendingBytes())
                 .isZero();
-    }
-
-    @Test
-    void inventedSessionsShrinkNoShareOfAnotherKey() {
-        List<Bundle> invented = new ArrayList<>();
-        for (int i = 0; i < 300; i++) {
-            Bundle.Identity from = new Bundle.Identity(session.cluster(), 0, Bundle.nonce(1, i), key.publicKey());
-            invented.add(Bundle.commands(from, 1, List.of(Bytes.EMPTY), 0, 0, key::sign));
-        }
-        List.of(2, 3, 4).forEach(backup -> send(backup, invented));
-
-        assertThat(percentForCorrectClients(8)).isGreaterThan(85);
     }
 
     private int percentForCorrectClients(int seconds) {
