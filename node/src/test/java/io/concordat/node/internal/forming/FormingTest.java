@@ -18,6 +18,7 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.client.ClientException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.net.SecretFile;
 import io.concordat.node.Invitations;
@@ -218,6 +219,8 @@ class FormingTest {
     /** The four voters of PBFT allow no removal, and the successor has the address of the lost member. */
     private void replaceWithoutTheSecret(ConcordatAdmin admin, String name) throws Exception {
         int lost = members.get(name).id();
+        Path identity = home.resolve(name).resolve(ClientFile.NAME);
+        Bytes lostKey = ClientFile.read(identity).key().publicKey();
         members.get(name).close();
         DurableFiles.deleteTree(home.resolve(name));
         start(name, member(name));
@@ -230,7 +233,11 @@ class FormingTest {
         assertThat(admin.configuration().roster().voters())
                 .extracting(ClusterMember::name)
                 .containsExactlyInAnyOrder("a", "b", "c", "d");
-        assertThat(admin.clients()).extracting(EnrolledClient::name).doesNotContain("member-" + name);
+        assertThat(admin.clients())
+                .contains(new EnrolledClient(
+                        "member-" + name, ClientFile.read(identity).key().publicKey(), false))
+                .extracting(EnrolledClient::key)
+                .doesNotContain(lostKey);
         assertThat(submit(name)).isEqualTo("7");
         assertThat(home.resolve(name).resolve("forming.key")).doesNotExist();
     }
