@@ -203,6 +203,8 @@ class FoundingTest {
         assertThat(Founding.prepare(a, founding.members().get(0))).isEqualTo(lines.get(0));
         founding.found(a);
         delete(a, "node.toml", "cluster.toml");
+        Files.writeString(a.resolve("cluster.toml.part"), "# unfinished");
+        assertThat(Founding.prepare(a, founding.members().get(0))).isEqualTo(lines.get(0));
 
         assertThatThrownBy(() -> start("a")).hasMessageContaining("concordat found");
         assertThatThrownBy(() -> with(Map.of()).found(a)).hasMessageContaining("belongs to cluster");

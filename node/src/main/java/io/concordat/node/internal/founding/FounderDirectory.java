@@ -54,7 +54,10 @@ public final class FounderDirectory implements PartyDirectory {
             }
             return line();
         }
-        PartyFiles.requireOnly(home, PREPARED);
+        // Once the line exists, the directory is ours, and may hold what an interrupted founding or join has left.
+        if (!has(LINE) || has(NodeFile.NAME)) {
+            PartyFiles.requireOnly(home, PREPARED);
+        }
         AutoCloseable lock = DataDirectory.reserve(data);
         try {
             // The others may have founded with the published nonce, so it stays in the line if the data is lost.
