@@ -165,6 +165,11 @@ public final class GroupHost {
                 task.run();
             } catch (Throwable e) {
                 stopped = true;
+                if (parts.conditions.holds(Condition.CLOSED)) {
+                    // The stop interrupts the machine and closes its store. The next start repeats the work.
+                    LOG.debug("group {}: the stop has ended a handover", parts.name, Thrown.printable(e));
+                    return;
+                }
                 LOG.error("group {}: a handover has failed, and the node stops", parts.name, Thrown.printable(e));
                 parts.fail("a handover has failed: " + Thrown.describe(e));
             }
@@ -441,6 +446,8 @@ public final class GroupHost {
     public void stop(ErrorCode code, String reason, Runnable then) {
         stopped = true;
         peers.stop();
+        // First, or a call of the machine would take the closed store for a failure.
+        current.ifPresent(now -> now.applier.stop());
         parts.snapshots.store.checkpoints().stop();
         parts.localReads.stop("this member has stopped: " + reason);
         parts.loop.execute(parts.tenures::stop);
