@@ -71,8 +71,9 @@ public final class Pages extends TypedStateMachine<Pages.Request, Pages.Reply> {
 
     @Override
     public void open(KeyedState state) {
-        pages = new StateMap<>(state, "pages", RecordCodec.of(Page.class));
-        versions = new StateMap<>(state, "versions", RecordCodec.of(Reply.Version.class));
+        pages = new StateMap<>(state, "pages", RecordCodec.of(Page.class).asOf(version()));
+        versions = new StateMap<>(
+                state, "versions", RecordCodec.of(Reply.Version.class).asOf(version()));
     }
 
     @Override

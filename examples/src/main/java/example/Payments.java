@@ -63,7 +63,7 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
     @Override
     public void open(KeyedState state) {
         balances = new StateMap<>(state, "balances", RecordCodec.of(Long.class));
-        trail = new StateMap<>(state, "trail", RecordCodec.of(Booking.class));
+        trail = new StateMap<>(state, "trail", RecordCodec.of(Booking.class).asOf(version()));
         numbers = new StateMap<>(state, "numbers", RecordCodec.of(Long.class));
     }
 

@@ -69,7 +69,7 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
 
     @Override
     public void open(KeyedState state) {
-        shards = new StateMap<>(state, "shards", RecordCodec.of(Shard.class));
+        shards = new StateMap<>(state, "shards", RecordCodec.of(Shard.class).asOf(version()));
         alive = new StateMap<>(state, "alive", RecordCodec.of(Long.class));
         fences = new StateMap<>(state, "fences", RecordCodec.of(Long.class));
     }
