@@ -77,9 +77,14 @@ public final class ChangeFeed {
 
     /** The state continues from {@code index}, after a start or from a snapshot. */
     public void restarted(long index) {
+        restarted(index, index);
+    }
+
+    /** As above. Listeners that have had the batch {@code lastChange} have missed nothing. */
+    public void restarted(long index, long lastChange) {
         synchronized (memory) {
             memory.free += kept.bytes();
-            kept.restart(index);
+            kept.restart(lastChange);
             passed(index);
             subscriptions.forEach(Subscription::wake);
         }
@@ -120,6 +125,13 @@ public final class ChangeFeed {
     public void wasRepairedAt(long index) {
         synchronized (memory) {
             repairedAt = Math.max(repairedAt, index);
+        }
+    }
+
+    /** No executed batch after this index has had a change. */
+    public long lastChange() {
+        synchronized (memory) {
+            return kept.newest();
         }
     }
 

@@ -11,6 +11,7 @@ import io.concordat.engine.ChangeFeed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -64,6 +65,32 @@ class ChangesTest {
                 assertThat(next(member)).isEqualTo(expected);
                 unused.close();
             }
+        }
+    }
+
+    @Test
+    void aSnapshotGivesAGapOnlyToAListenerThatHasMissedAChange(@TempDir Path home) throws Exception {
+        try (PortCluster cluster = new PortCluster(home, "raft", 1, Map.of("groups", "ledger"))) {
+            cluster.program = node -> node.host("ledger", Tally::new);
+            Node first = cluster.start(1);
+            AutoCloseable unused = first.listen("ledger", 0, listener);
+            first.group("ledger").submit(Bytes.utf8("a")).get().orThrow();
+            assertThat(next(1)).containsExactly("a=1");
+            long stored = last;
+            for (int restart = 1; restart <= 2; restart++) {
+                cluster.admin.renew();
+                cluster.admin.saveSnapshots();
+                cluster.restart(1);
+            }
+
+            Node node = cluster.running.get(1);
+            node.group("ledger").submit(Bytes.utf8("b")).get().orThrow();
+            unused = node.listen("ledger", stored, listener);
+            assertThat(next(1)).containsExactly("b=2");
+            unused = node.group("ledger").listen(stored, listener);
+            assertThat(next(1)).containsExactly("b=2");
+            unused = node.listen("ledger", stored - 1, listener);
+            assertThat(next(2)).containsExactly("gap to " + stored, "b=2");
         }
     }
 

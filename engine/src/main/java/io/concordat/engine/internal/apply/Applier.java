@@ -213,7 +213,9 @@ public final class Applier {
         GroupMachine opened = from == null
                 ? GroupMachine.empty(context.groupContext(), setup.limits(), setup.settings(), machines)
                 : from.restore(context.groupContext(), setup.limits(), setup.settings(), machines);
-        opened.publishChangesTo(context.group().changes());
+        opened.publishChangesTo(
+                context.group().changes(),
+                from == null ? 0 : context.store().lastChanges.in(from.manifest()));
         opened.judgeChangesBy(new ChangeJudge(context.history(), context.verifier()));
         if (from != null) {
             snapshots.restored(from.manifest(), opened.changedByOpen());

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.apply;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.config.Membership;
+import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.EndedState;
 import io.concordat.engine.internal.context.ReplicaContext;
@@ -48,6 +49,7 @@ final class DueSnapshots {
 
     final SnapshotWriter writer;
     private final Membership genesis;
+    private final @Nullable ChangeFeed changes;
     private final boolean used;
     private final int stride;
     private final Consumer<Event> ended;
@@ -84,6 +86,7 @@ final class DueSnapshots {
         this.genesis = setup.genesis().withoutClients();
         this.used = setup.protocol().compacts();
         this.ended = ended;
+        this.changes = context.group().changes();
     }
 
     /** The protocol does not hear of the base: its log begins there anyway. In the pool. */
@@ -102,6 +105,7 @@ final class DueSnapshots {
         outdated = changedByOpen;
         last = state.last();
         base = state;
+        noteLastChange();
         loop.execute(this::writeBase);
     }
 
@@ -120,6 +124,12 @@ final class DueSnapshots {
 
     private boolean ready(boolean urgent) {
         return base == null && writer.ready(urgent);
+    }
+
+    private void noteLastChange() {
+        if (changes != null) {
+            store.lastChanges.expect(last.index(), changes.lastChange());
+        }
     }
 
     private void refuse(String reason) {
@@ -194,6 +204,7 @@ final class DueSnapshots {
         outdated = false;
         postponed = false;
         takenAt = last.index();
+        noteLastChange();
         writer.take(frozen.guardedBy(views.calls()), metadata(machine));
     }
 

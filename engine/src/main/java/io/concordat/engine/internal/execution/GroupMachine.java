@@ -124,9 +124,9 @@ public final class GroupMachine {
     }
 
     /** Reports the index of this state to {@code feed}, if there is one, and everything executed from now on. */
-    public void publishChangesTo(@Nullable ChangeFeed feed) {
+    public void publishChangesTo(@Nullable ChangeFeed feed, long lastChange) {
         if (feed != null) {
-            feed.restarted(facts.index());
+            feed.restarted(facts.index(), lastChange);
             changes.publishTo(feed);
             // Members that have kept their state report this with the next batch, and listeners compare members.
             if (changedByOpen && facts.index() > 0) {

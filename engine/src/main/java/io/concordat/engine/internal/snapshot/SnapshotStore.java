@@ -42,6 +42,7 @@ public final class SnapshotStore {
 
     private final SnapshotFolder folder;
     private final ChunkFiles files;
+    public final LastChanges lastChanges;
     private final TreeMap<String, Manifest> published = new TreeMap<>();
     private final List<DamagedSnapshotException> damaged = new ArrayList<>();
     private final List<Draft> drafts = new ArrayList<>();
@@ -70,6 +71,7 @@ public final class SnapshotStore {
         this.checkpoints = checkpoints;
         this.folder = folder;
         this.files = new ChunkFiles(folder);
+        this.lastChanges = new LastChanges(folder);
     }
 
     /** For tools that run without the state machine, and so without its durable store. */
@@ -81,6 +83,7 @@ public final class SnapshotStore {
     public static SnapshotStore open(SnapshotFolder folder, StoreCheckpoints checkpoints) throws IOException {
         SnapshotStore store = new SnapshotStore(folder, checkpoints);
         for (String file : folder.list()) {
+            store.lastChanges.found(file);
             store.files.found(file);
             for (Unlisted kind : Unlisted.values()) {
                 if (file.startsWith(kind.prefix) && !file.endsWith(PART)) {
@@ -411,6 +414,7 @@ public final class SnapshotStore {
                 keepAs(kind, manifest);
                 return;
             }
+            lastChanges.write(manifest);
             folder.syncNames();
             String file = manifest.file();
             replace(file, ManifestFile.encode(manifest));
@@ -517,7 +521,8 @@ public final class SnapshotStore {
         for (String file : folder.list()) {
             String chunk = ChunkFiles.chunkOf(file);
             boolean orphan = chunk != null && !needed.contains(chunk);
-            if (orphan || (file.endsWith(PART) && drafts.isEmpty())) {
+            if (orphan
+                    || (drafts.isEmpty() && (file.endsWith(PART) || lastChanges.forgets(file, published.keySet())))) {
                 folder.delete(file);
             }
         }

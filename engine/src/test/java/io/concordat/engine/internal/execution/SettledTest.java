@@ -54,7 +54,7 @@ class SettledTest {
     @Test
     void aMachineSettlesWhenItIsOpenedAndAfterEachBatch() {
         GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, Settings.NONE, Keys::new);
-        machine.publishChangesTo(null);
+        machine.publishChangesTo(null, 0);
         machine.apply(LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         machine.apply(log.entry(1, client.open(1_000_000), client.commands(1, "a", "fails", "b")));
         assertThat(seen).containsExactly("0 []", "1 []", "2 [a, b]");
