@@ -45,14 +45,19 @@ public final class SeededMix {
         plan.invalidChanges = random.chance(0.4);
         plan.oneElectionTurn = random.chance(0.08);
         plan.lateRollbacks = random.chance(0.5);
-        if (plan.workload.equals(SimulationPlan.REGISTERS) && plan.perMember == null) {
+        boolean builtInMachine = plan.workload.equals(SimulationPlan.REGISTERS) && plan.perMember == null;
+        if (builtInMachine) {
             drawMachine();
             plan.listeners |= plan.load == null && random.chance(0.3);
             plan.staleReads |= plan.load == null && random.chance(0.3);
         }
         plan.leaderTasks |= plan.load == null && random.chance(0.4) && plan.hasBuiltInProtocol();
         plan.priorities |= plan.load == null && random.chance(0.3) && plan.hasBuiltInProtocol();
-        if (plan.load == null && plan.hasBuiltInProtocol() && !plan.changes.isEmpty() && random.chance(0.2)) {
+        if (builtInMachine
+                && plan.load == null
+                && plan.hasBuiltInProtocol()
+                && !plan.changes.isEmpty()
+                && random.chance(0.2)) {
             settings.put(Threshold.KEY, random.chance(0.7) ? "2" : "3");
         }
         plan.mix += "limiter=" + plan.limiter + " invalidChanges=" + plan.invalidChanges + " oneElectionTurn="
