@@ -13,7 +13,7 @@ public class ClientException extends RuntimeException {
         this.code = code;
     }
 
-    public final ErrorCode code() {
+    public ErrorCode code() {
         return code;
     }
 }
