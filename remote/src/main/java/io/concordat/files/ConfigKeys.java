@@ -145,8 +145,8 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, BYTES, "snapshot.write-rate", "128MiB", "1 to 64GiB")
                     .means("The most bytes per second that each group of a node writes into snapshots."),
             ConfigKey.of(CLUSTER, BYTES, "snapshot.transfer-rate", "64MiB", "1 to 64GiB")
-                    .means("The most bytes of snapshots per second that each group of a node fetches from other"
-                            + " nodes."),
+                    .means("The most bytes of snapshots per second that each group of a node fetches, and that a"
+                            + " node sends to one other node."),
             ConfigKey.of(CLUSTER, BYTES, "snapshot.trailing-log", "256MiB", "1 to 64GiB")
                     .means("How much log before the newest snapshot is kept for connected members that still"
                             + " need it. If a durable store is larger than this, its size is used instead."),

@@ -1,8 +1,6 @@
 package io.concordat.engine.internal.context;
 
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.LocalOverrides;
-import io.concordat.config.Settings;
 import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.internal.epoch.EntrySnapshot;
 import io.concordat.engine.internal.snapshot.Manifest;
@@ -52,11 +50,6 @@ public final class KeptSnapshots {
             // The last process may have ended before it had freed everything.
             reclaim(0);
         }
-    }
-
-    /** Bytes per second that one transfer fetches, and that all transfers to one peer send. */
-    public static long rate(Settings settings) {
-        return Math.max(1, LocalOverrides.applied(settings).bytes("snapshot.transfer-rate", "64MiB"));
     }
 
     /**

@@ -30,13 +30,13 @@ public final class PeerResources {
         this.inlineTime = inlineTime;
         this.pool = runtime.pool();
         this.account = new PeerAccount(whole.limits(), whole.groups().size());
-        this.transfers = new TransferQueue(runtime.clock(), own, KeptSnapshots.rate(whole.settings()));
+        this.transfers = new TransferQueue(runtime.clock(), own, TransferQueue.rate(whole.settings()));
         this.threads = new PeerThreads(own, pool, runtime.poolThreads(), busyPeers);
     }
 
     void resize(HostSetup whole) {
         account.resize(whole.limits(), whole.groups().size());
-        transfers.setRate(KeptSnapshots.rate(whole.settings()));
+        transfers.setRate(TransferQueue.rate(whole.settings()));
     }
 
     /** One for all groups, because they share the socket and the I/O thread. */

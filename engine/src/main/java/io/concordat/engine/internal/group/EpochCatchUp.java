@@ -10,7 +10,6 @@ import io.concordat.change.internal.LocalOverrides;
 import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.GroupParts;
-import io.concordat.engine.internal.context.KeptSnapshots;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.epoch.BaseFetch;
 import io.concordat.engine.internal.epoch.EntrySnapshot;
@@ -21,6 +20,7 @@ import io.concordat.engine.internal.epoch.TailFetch;
 import io.concordat.engine.internal.replica.Replica;
 import io.concordat.engine.internal.snapshot.SnapshotFetch;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
+import io.concordat.engine.internal.snapshot.TransferQueue;
 import io.concordat.error.StartRefused;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordOp;
@@ -70,7 +70,7 @@ final class EpochCatchUp {
                 parts.loop,
                 post,
                 (to, message) -> post.accept(() -> links.send(to, message)),
-                KeptSnapshots.rate(
+                TransferQueue.rate(
                         LocalOverrides.beside(agreed, parts.node.setup().settings())),
                 parts.node::bulkInTransit);
     }

@@ -13,6 +13,7 @@ import io.concordat.engine.internal.snapshot.SnapshotFetch;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.engine.internal.snapshot.SnapshotServer;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.snapshot.TransferQueue;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogStart;
@@ -63,7 +64,7 @@ final class ReplicaSnapshots {
         this.history = context.history();
         this.epochBoundary = context.boundary();
         this.holdsEarlierEpochs = epochBoundary.index() > 0 && context.opened().snapshot() == null;
-        long rate = KeptSnapshots.rate(context.setup().settings());
+        long rate = TransferQueue.rate(context.setup().settings());
         this.fetching = new SnapshotFetch.Context(
                 context.clock(),
                 context.pool(),

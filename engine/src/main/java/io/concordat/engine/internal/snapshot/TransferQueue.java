@@ -1,5 +1,7 @@
 package io.concordat.engine.internal.snapshot;
 
+import io.concordat.change.internal.LocalOverrides;
+import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Allowance;
@@ -46,6 +48,11 @@ public final class TransferQueue {
         this.clock = clock;
         this.timers = timers;
         this.rate = new Allowance(bytesPerSecond, (long) READS * Manifest.Chunk.MAX);
+    }
+
+    /** Bytes per second that one transfer fetches, and that all transfers to one peer send. */
+    public static long rate(Settings settings) {
+        return Math.max(1, LocalOverrides.applied(settings).bytes("snapshot.transfer-rate", "64MiB"));
     }
 
     public void setRate(long bytesPerSecond) {
