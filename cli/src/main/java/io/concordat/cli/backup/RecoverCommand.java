@@ -47,7 +47,7 @@ public final class RecoverCommand extends ResultCommand {
             Acknowledged commands that its log lacks are lost. All sessions end, and clients need the new cluster.toml.
             The other members must be stopped for good. If they form a quorum again, there are two clusters.""";
 
-    @Parameters(paramLabel = "DIR/node-I", description = "The surviving member with the longest log.")
+    @Parameters(paramLabel = "DIR/node-I", description = "The surviving member with the newest logs.")
     private Path home = Path.of("");
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")

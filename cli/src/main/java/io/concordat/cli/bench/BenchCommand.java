@@ -1,6 +1,7 @@
 package io.concordat.cli.bench;
 
 import io.concordat.cli.CommandFailed;
+import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand.ClientCommand;
 import io.concordat.cli.bench.Bench.BenchPlan;
 import io.concordat.cli.internal.UnusedOptions;
@@ -151,6 +152,10 @@ public final class BenchCommand extends ClientCommand {
         List<ClusterConnection> connections = new ArrayList<>();
         try {
             connect(connections);
+            if (connections.get(0).present().group(target.group()).services().isEmpty()) {
+                Output.say("warning: the group " + target.group() + " runs a program's own state machine."
+                        + " It gets requests for the built-in services, which fail unless it mounts them.");
+            }
             if (outstanding.size() == 1) {
                 print(measure(connections, plan(fewest, warmup, duration)));
                 return 0;

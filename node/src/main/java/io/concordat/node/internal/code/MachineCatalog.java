@@ -248,7 +248,8 @@ public final class MachineCatalog {
                     "the cluster names the group '" + group
                             + "', for which this member has no state machine; every member must host it"
                             + (machines.isEmpty() ? "" : ". It has machines for " + machines.keySet()),
-                    "a program that calls Concordat.node(directory).host(\"" + group + "\", …)");
+                    "a program that calls Concordat.node(directory).host(\"" + group + "\", …)"
+                            + "; for `concordat recover`, --classpath JARS --machine " + group + "=CLASS");
         }
         return versions;
     }
