@@ -47,6 +47,14 @@ class FoundCommandTest {
     }
 
     @Test
+    void rotationIsRecommendedUnlessItIsSet() {
+        String check = "found b" + TERMS + " --dry-run";
+        assertThat(run(check).exits(0).err()).contains("--set pbft.rotation-interval=5s");
+        assertThat(run(check + " --set pbft.rotation-interval=1m").exits(0).err())
+                .doesNotContain("rotation");
+    }
+
+    @Test
     void allPartiesGetOneClusterAndOneFingerprint() throws IOException {
         // As PowerShell saves it.
         Files.writeString(home.resolve("c.txt"), Files.readString(home.resolve("c.txt")), StandardCharsets.UTF_16);

@@ -254,7 +254,7 @@ class PendingRequestsTest {
 
     @Test
     void aRoundHasOneBatchOfAKeyWhoseSessionsTakeTurns() {
-        group.settle();
+        group.pass(600);
         group.member(2).protocol.fullBatch(new Work(3, Long.MAX_VALUE));
         for (int number = 1; number <= 10; number++) {
             group.member(2).step(new Event.BundlePending(command(1, number, 0)));
@@ -267,7 +267,7 @@ class PendingRequestsTest {
 
     @Test
     void requestsAboveTheLimitOfARoundAreWatchedOneByOneAndInTurns() {
-        group.settle();
+        group.pass(600);
         group.member(2).protocol.fullBatch(new Work(1, 1));
         List.of(command(1, 1, 0), command(1, 2, 0), command(2, 77, 0))
                 .forEach(bundle -> group.member(2).step(new Event.BundlePending(bundle)));
