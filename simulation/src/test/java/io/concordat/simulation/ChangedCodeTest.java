@@ -15,6 +15,8 @@ import io.concordat.change.internal.Revisions;
 import io.concordat.simulation.CrowdedCluster.Member;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChangedCodeTest {
     private static final String TOLD = "carl";
     private static final String REWRITTEN = "bob";
+
+    /** The owners that a machine was allowed to show to other threads. */
+    private final Set<String> published = new TreeSet<>();
 
     private boolean fixed;
     private boolean deterministic = true;
@@ -97,7 +102,7 @@ class ChangedCodeTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void afterOrderlyStopsABugFixKeepsTheOldResultsEvenOverACrash(String protocol) {
-        groups = 6;
+        groups = 2;
         sell(protocol, Map.of());
 
         cluster.members.forEach(this::stop);
@@ -118,6 +123,7 @@ class ChangedCodeTest {
 
         allReport("version()");
         assertThat(cluster.await(early)).isInstanceOf(Outcome.Refused.class);
+        assertThat(published).contains(TOLD).doesNotContain(REWRITTEN);
         crashAndDeploy(false);
         allServe(TOLD);
     }
@@ -192,7 +198,7 @@ class ChangedCodeTest {
     }
 
     /** The first buyer gets it. Before the fix, one name makes the machine throw. */
-    private static final class Seat implements StateMachine {
+    private final class Seat implements StateMachine {
         private final boolean fixed;
         private final String suffix;
         private StateMap<String> values;
@@ -215,6 +221,11 @@ class ChangedCodeTest {
             }
             values.put("owner", values.getOrDefault("owner", buyer + suffix));
             return Bytes.EMPTY;
+        }
+
+        @Override
+        public void settled(long index, long clusterNanos) {
+            published.add(values.getOrDefault("owner", ""));
         }
 
         @Override

@@ -115,6 +115,22 @@ class DifferenceCuresTest {
     }
 
     @Test
+    void membersThatHaveSignedADifferenceThatOnlyHashesShowAskForARecovery() {
+        choice = node -> node % 2;
+        CrowdedCluster cluster = differing("pbft", 4, Map.of("pbft.checkpoint-interval", "8"));
+        for (int session = 0; session < 4; session++) {
+            cluster.await(cluster.submit(0, "stamp")).orThrow();
+        }
+        CompletableFuture<Outcome> waiting = cluster.submit(0, "stamp");
+
+        awaitReports(cluster, Condition.STALLED, cluster.members);
+
+        assertThat(cluster.member(1).host.conditions())
+                .anyMatch(each -> each.message().contains("concordat recover"));
+        assertThat(waiting).isNotDone();
+    }
+
+    @Test
     void aGroupThatIsStalledForLackOfAMemberContinuesWhenItStarts() {
         choice = node -> node == 2 ? 1 : 0;
         CrowdedCluster cluster = cluster("pbft", Revisions.NEWEST, Map.of("pbft.checkpoint-interval", "8"));

@@ -282,7 +282,7 @@ class FaultyMachinesTest {
     }
 
     @Test
-    void aStalledPbftGroupIsNotReadyAfterACorrectionAndContinuesByRecover() throws Exception {
+    void aStalledPbftGroupContinuesAfterACorrection() throws Exception {
         init("pbft", 4, Map.of("pbft.checkpoint-interval", "8"));
         start(4);
         submit("keyed", "all differ").join().orThrow();
@@ -300,11 +300,9 @@ class FaultyMachinesTest {
         for (int member = 1; member <= 4; member++) {
             nodes.add(started(member));
         }
-        await(() -> nodes.stream().allMatch(node -> node.conditions().toString().contains("concordat recover")));
-        assertThat(reporting("keyed", Condition.STALLED)).hasSize(4);
-        assertThat(nodes).noneMatch(Node::ready);
+        await(() -> nodes.stream().allMatch(Node::ready));
 
-        recoverFromFirst();
+        submit("keyed", "next").join().orThrow();
         assertThat(List.of(read("member"), read("coupon 1"))).containsExactly("0", "gone");
     }
 
