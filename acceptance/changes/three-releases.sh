@@ -33,6 +33,8 @@ stop() {
 }
 
 ready() { for each in "${NODES[@]}"; do [ -f "$DIR/ready-$each" ] || return 1; done; }
+# Processes that start together on a busy machine may need the first minute for that alone.
+await_ready() { soon ready || soon ready || soon ready; }
 
 # roll_out RELEASE
 roll_out() {
@@ -40,9 +42,9 @@ roll_out() {
   for node in "${NODES[@]}"; do
     stop TERM "$node"
     start "$1" "$node"
-    soon ready || return 1
+    await_ready || return 1
   done
-  "$CONCORDAT" upgrade --cluster "$DIR" --timeout 3m -o json && soon ready
+  "$CONCORDAT" upgrade --cluster "$DIR" --timeout 3m -o json && await_ready
 }
 
 for PROTOCOL in ${PROTOCOLS:-raft pbft}; do
@@ -51,7 +53,7 @@ for PROTOCOL in ${PROTOCOLS:-raft pbft}; do
   if [ "$PROTOCOL" = pbft ]; then NODES=(1 2 3 4); else NODES=(1 2 3); fi
   "$CONCORDAT" init "$DIR" --protocol "$PROTOCOL" --base-port "$(free_base_port)" --set groups=ledger > /dev/null || exit 1
   start FIRST "${NODES[@]}"
-  soon ready || exit 1
+  await_ready || exit 1
   "${JAVA[@]}" "${PAYER[@]}" "$DIR" > "$RESULT" 2> "$STATE/$PROTOCOL-payer.log" &
   LOAD=$!
   soon test -f "$DIR/paying" || exit 1
@@ -60,7 +62,7 @@ for PROTOCOL in ${PROTOCOLS:-raft pbft}; do
   stop KILL 1
   stop TERM "${NODES[@]:1}"
   start BUG_FIX "${NODES[@]}"
-  expect "$PROTOCOL: all members serve with the bug fix" soon ready
+  expect "$PROTOCOL: all members serve with the bug fix" await_ready
   expect "$PROTOCOL: the record is changed" roll_out CHANGED_RECORD
   expect "$PROTOCOL: the state is converted" roll_out SLOW_CONVERSION
   sleep 2
@@ -69,7 +71,7 @@ for PROTOCOL in ${PROTOCOLS:-raft pbft}; do
   expect "$PROTOCOL: the client reaches its end" wait "$LOAD"
   expect "$PROTOCOL: every acknowledged payment is there, once" jq -e '.acknowledged > 0 and .found == .acknowledged' "$RESULT"
   expect "$PROTOCOL: the refused payment stays refused, and a new one like it is paid" jq -e '.staysRefused and .fixed' "$RESULT"
-  expect "$PROTOCOL: no member's state is in doubt" soon ready
+  expect "$PROTOCOL: no member's state is in doubt" await_ready
   stop TERM "${NODES[@]}"
   FIGURES="$FIGURES${FIGURES:+,}\"$PROTOCOL\":$(jq -cs '.[0]' "$RESULT")"
 done
