@@ -163,7 +163,7 @@ public final class ConfirmedStates {
                 content = encode(groups);
             }
             try {
-                StateStanding.replace(disk.snapshots(0), FILE, content);
+                SmallFiles.replace(disk.snapshots(0), FILE, content);
             } catch (IOException e) {
                 synchronized (this) {
                     outdated = true;

@@ -241,14 +241,6 @@ public final class StateStanding {
         }
     }
 
-    static void replace(SnapshotFolder folder, String file, Bytes content) throws IOException {
-        String next = file + ".next";
-        folder.write(next, content);
-        folder.sync(next);
-        folder.rename(next, file);
-        folder.syncNames();
-    }
-
     private void write() {
         Facts now = facts;
         long repair = repairedAt;
@@ -256,11 +248,11 @@ public final class StateStanding {
             SnapshotFolder folder = node.setup().disk().snapshots(group);
             // In this order, a member that starts as confirmed also knows of its repair.
             if (repair != storedRepair) {
-                replace(folder, REPAIR_FILE, encodeRepair(repair));
+                SmallFiles.replace(folder, REPAIR_FILE, encodeRepair(repair));
                 storedRepair = repair;
             }
             if (!now.equals(stored)) {
-                replace(folder, FILE, now.encode());
+                SmallFiles.replace(folder, FILE, now.encode());
                 stored = now;
             }
         } catch (IOException e) {

@@ -1,0 +1,19 @@
+package io.concordat.engine.internal.context;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.disk.SnapshotFolder;
+import java.io.IOException;
+
+/** Writes the small files beside the snapshots. */
+final class SmallFiles {
+    private SmallFiles() {}
+
+    /** Durable when it returns. A crash leaves the old content or the new one. */
+    static void replace(SnapshotFolder folder, String file, Bytes content) throws IOException {
+        String next = file + ".next";
+        folder.write(next, content);
+        folder.sync(next);
+        folder.rename(next, file);
+        folder.syncNames();
+    }
+}
