@@ -10,6 +10,11 @@ public interface GroupConnection {
 
     int node();
 
+    /** Under PBFT, the member that gets commands first; 0 for none. */
+    default int primary() {
+        return 0;
+    }
+
     boolean open();
 
     void send(Frame frame);

@@ -1,5 +1,8 @@
 package io.concordat.client.internal.link;
 
+import java.util.SortedMap;
+import java.util.TreeMap;
+
 /**
  * How much longer than usual a client waits for an answer while many bytes are in flight. A copy would only queue
  * behind them. A client cannot see its bytes move, so it judges by how long the last large bundle has taken. Confined
@@ -31,6 +34,11 @@ public final class TransferTime {
 
     private long nextSampleAt = Long.MIN_VALUE;
 
+    /** The last large bundle under each primary. */
+    private final SortedMap<Integer, Timing> byPrimary = new TreeMap<>();
+
+    private record Timing(long at, long bytes, long nanos) {}
+
     public TransferTime(long attemptNanos) {
         this.attemptNanos = attemptNanos;
     }
@@ -40,12 +48,16 @@ public final class TransferTime {
      * it. So the wait for a copy grows with each copy until an answer arrives.
      *
      * @param aloneNanos how long a primary was to have the bundle alone
+     * @param primary see {@link GroupConnection#primary}
      */
-    public void waited(long bytes, long nanos, long aloneNanos) {
+    public void waited(long bytes, long nanos, long aloneNanos, int primary, long now) {
         if (bytes >= LEAST_MEASURED_BYTES) {
             lastBytes = bytes;
             lastNanos = nanos;
             lastNanosOfGroup = nanos > aloneNanos ? nanos - aloneNanos : nanos;
+            if (primary != 0) {
+                byPrimary.put(primary, new Timing(now, bytes, nanos));
+            }
         } else {
             smallNanos += (nanos - smallNanos) / 8;
         }
@@ -67,8 +79,23 @@ public final class TransferTime {
             nextSampleAt = now + SAMPLE_NANOS;
             return now;
         }
-        long measured = (Math.min(deadline, now + 2 * scaled(lastNanosOfGroup, bytes)) - now) / 2;
+        long needed = Math.min(scaled(lastNanosOfGroup, bytes), underFastestPrimary(now, bytes));
+        long measured = (Math.min(deadline, now + 2 * needed) - now) / 2;
         return now + Math.max(usualNanos * (1 + Math.min(4, bytes / BYTES_PER_SECOND)), measured);
+    }
+
+    /**
+     * Twice what so many bytes would need under the fastest recent primary. Otherwise one late answer would let a
+     * primary hide the next bundles from the backups, which do not end its turn while the group seems idle.
+     */
+    private long underFastestPrimary(long now, long bytes) {
+        long least = Long.MAX_VALUE;
+        for (Timing last : byPrimary.values()) {
+            if (now - last.at() < MOST_ATTEMPTS * attemptNanos) {
+                least = Math.min(least, (long) (2 * last.nanos() * Math.max(1, (double) bytes / last.bytes())));
+            }
+        }
+        return least;
     }
 
     /**

@@ -114,7 +114,7 @@ final class PrimaryFirst {
         members.get().stream().filter(others).forEach(member -> member.send(frame));
     }
 
-    private Optional<GroupConnection> primary() {
+    Optional<GroupConnection> primary() {
         return members.get().stream()
                 .filter(member -> member.open() && votes(member.node()) >= equal)
                 .findFirst();

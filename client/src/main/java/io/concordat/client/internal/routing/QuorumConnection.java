@@ -64,6 +64,11 @@ final class QuorumConnection implements GroupConnection {
         return ALL_MEMBERS;
     }
 
+    @Override
+    public int primary() {
+        return primaryFirst.primary().map(GroupConnection::node).orElse(0);
+    }
+
     /** Whether enough members are connected for a decision. */
     @Override
     public boolean open() {

@@ -538,8 +538,9 @@ public final class SessionCore {
         for (List<SentBundle> bundles : List.of(overdue, inFlight)) {
             for (SentBundle sent : bundles) {
                 if (sent.connection() == from && sent.first() == first) {
+                    long now = context.now();
                     context.transfers.waited(
-                            sent.queued(), context.now() - sent.sentAt(), sent.aloneUntil() - sent.sentAt());
+                            sent.queued(), now - sent.sentAt(), sent.aloneUntil() - sent.sentAt(), from.primary(), now);
                     return sent;
                 }
             }

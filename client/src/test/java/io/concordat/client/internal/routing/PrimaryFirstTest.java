@@ -134,7 +134,7 @@ class PrimaryFirstTest {
     void aPrimaryThatHasAnsweredEverLaterLeavesTheBackupsHalfOfTheTimeout() {
         names(1, 2);
         names(3, 2);
-        transfers.waited(20_000, 9 * SECOND, 10 * SECOND);
+        transfers.waited(20_000, 9 * SECOND, 10 * SECOND, 1, 0);
         send("a", 1, 20_000, runtime.clock().monotonicNanos() + 10 * SECOND);
         runtime.run(Duration.ofMillis(4_999));
         assertThat(received).containsExactly("2 receives a");
@@ -143,10 +143,21 @@ class PrimaryFirstTest {
     }
 
     @Test
+    void aLateAnswerEarnsAPrimaryNoLongerWaitThanAnotherOneHasNeededLately() {
+        long usual = ALONE.toNanos();
+        transfers.waited(20_000, usual / 4, usual, 1, 0);
+        transfers.waited(20_000, 4 * SECOND + usual, usual, 2, 5 * SECOND);
+
+        assertThat(transfers.aloneUntil(5 * SECOND, usual, 20_000, 99 * SECOND)).isEqualTo(5 * SECOND + usual);
+        assertThat(transfers.aloneUntil(31 * SECOND, usual, 20_000, 99 * SECOND))
+                .isEqualTo(39 * SECOND);
+    }
+
+    @Test
     void aLongOutageHardlyDelaysLaterSmallCommands() {
         names(1, 2);
         names(3, 2);
-        transfers.waited(20_000, 600 * SECOND, ALONE.toNanos());
+        transfers.waited(20_000, 600 * SECOND, ALONE.toNanos(), 1, 0);
         send("a", 1, 200, Long.MAX_VALUE);
         runtime.run(ALONE.multipliedBy(2));
         assertThat(received).hasSize(4);
@@ -175,7 +186,7 @@ class PrimaryFirstTest {
     void whileAnswersAreSlowTheBackupsGetASampleOfTheSmallBundlesAtOnce() {
         names(1, 2);
         names(3, 2);
-        IntStream.range(0, 8).forEach(answer -> transfers.waited(100, 100_000_000, ALONE.toNanos()));
+        IntStream.range(0, 8).forEach(answer -> transfers.waited(100, 100_000_000, ALONE.toNanos(), 1, 0));
 
         send("large", 1, 20_000, Long.MAX_VALUE);
         send("a", 2);
