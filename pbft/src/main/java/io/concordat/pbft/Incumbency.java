@@ -36,7 +36,8 @@ final class Incumbency {
         /** The number of a round of requests, {@link #NEW_VIEW} or {@link #NOTHING}. */
         private long awaited = NOTHING;
 
-        private long awaitedSince;
+        private long waited;
+        private long tickedAt;
         private long graceUntil;
         private long longestWait;
 
@@ -44,6 +45,7 @@ final class Incumbency {
             this.view = view;
             this.since = since;
             this.busyAt = since;
+            this.tickedAt = since;
         }
     }
 
@@ -76,8 +78,12 @@ final class Incumbency {
         }
     }
 
-    /** {@code round}: the number of the round of requests that waits; 0 for none. */
-    void tick(long round) {
+    /**
+     * @param round the number of the round of requests that waits; 0 for none
+     * @param machineBusy such time does not make turns grow. A busy backup forwards late, so any client could cause a
+     *     long wait by bypassing the primary
+     */
+    void tick(long round, boolean machineBusy) {
         if (!isCurrent()) {
             return;
         }
@@ -89,11 +95,14 @@ final class Incumbency {
             turn.graceUntil = now + Math.min(length.nanos(), now - turn.busyAt);
         }
         if (awaited != turn.awaited && turn.awaited != NEW_VIEW) {
-            turn.awaitedSince = now;
+            turn.waited = 0;
+        } else if (!machineBusy) {
+            turn.waited += now - turn.tickedAt;
         }
+        turn.tickedAt = now;
         turn.awaited = awaited;
         if (awaited != NOTHING) {
-            turn.longestWait = Math.max(turn.longestWait, now - turn.awaitedSince);
+            turn.longestWait = Math.max(turn.longestWait, turn.waited);
             turn.busyAt = now >= turn.graceUntil ? now : turn.busyAt;
         }
     }

@@ -151,7 +151,8 @@ public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPe
         core.time.excuse(monitor.uncounted(core.now()), core.now());
         long round = changer.newViewDue() ? 0 : requests.round();
         Standing standing = standing();
-        incumbency.tick(round);
+        boolean machineBusy = machineBusy();
+        incumbency.tick(round, machineBusy);
         slow.tick(core.view.votes() && requests.watchesRequests() ? round : 0, standing);
         String fault = changer.fault();
         int primary = core.view.primary();
@@ -171,7 +172,7 @@ public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPe
                         contact.heardAt(primary),
                         fault == null && slow.suspected() ? SlowPrimary.REASON : fault));
         handedAtTick = execution.handed();
-        boolean atOnce = round != 0 && round != roundAtTick && (slow.doubted() || passesOnAtOnce());
+        boolean atOnce = round != 0 && round != roundAtTick && (slow.doubted() || passesOnAtOnce(machineBusy));
         roundAtTick = round;
         if ((monitor.takeForward() || atOnce) && core.view.active() && primary != core.self) {
             requests.forward(primary, execution.executed());
@@ -184,9 +185,17 @@ public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPe
         }
     }
 
-    /** Clients send to the primary of the last turn until an answer names the next one. */
-    private boolean passesOnAtOnce() {
-        return incumbency.ledLastTurn() && requests.roundBytes() <= SMALL_ROUND_BYTES;
+    /** A correct primary holds requests back while the state machine has enough to do. */
+    private boolean machineBusy() {
+        return core.view.active() && execution.applied() < handedAtTick;
+    }
+
+    /**
+     * Clients send to the primary of the last turn until an answer names the next one. While the state machine is busy,
+     * haste would only give a flood a second share.
+     */
+    private boolean passesOnAtOnce(boolean machineBusy) {
+        return incumbency.ledLastTurn() && !machineBusy && requests.roundBytes() <= SMALL_ROUND_BYTES;
     }
 
     private Standing standing() {
@@ -196,9 +205,7 @@ public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPe
             return Standing.IN_TRANSIT;
         }
         boolean windowFull = core.view.active() && !core.slots.inWindow(execution.executed() + 1);
-        // A correct primary holds requests back while the state machine has enough to do.
-        boolean machineBusy = core.view.active() && execution.applied() < handedAtTick;
-        return windowFull || machineBusy || catchup.behind() || execution.congested() || requests.awaitsNextDeadline()
+        return windowFull || machineBusy() || catchup.behind() || execution.congested() || requests.awaitsNextDeadline()
                 ? Standing.HINDERED
                 : Standing.CURRENT;
     }

@@ -70,6 +70,18 @@ class RotationTest {
     }
 
     @Test
+    void aClientThatBypassesThePrimariesOfABusyGroupDoesNotMakeTheTurnsGrow() {
+        start(4, "1s");
+        group.all.forEach(member -> member.machineBlocked = true);
+        busy.pass(100);
+        busy.reachesPrimary = false;
+
+        busy.pass(6_000);
+
+        assertTurns(0, 4, 1_000);
+    }
+
+    @Test
     void theTurnOfAMemberThatHangsCostsNoTimeout() {
         start(4, "2s");
         busy.pass(500);
@@ -144,6 +156,19 @@ class RotationTest {
         group.pass(30);
 
         assertThat(busy.witness.executed()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void theLastPrimaryDoesNotHurryToForwardWhileItsStateMachineIsBusy() {
+        start(4, "1s");
+        group.member(1).machineBlocked = true;
+        busy.pass(1_300);
+        long before = busy.witness.executed();
+
+        group.member(1).step(new Event.BundlePending(TestMember.request(1_000)));
+        group.pass(30);
+
+        assertThat(busy.witness.executed()).isEqualTo(before);
     }
 
     @Test
