@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.approval.internal.Threshold;
+import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.client.Administration;
@@ -75,6 +76,16 @@ class SeveralAdministratorsTest {
         world.await(CompletableFuture.allOf(upgradeAs(0), upgradeAs(1), upgradeAs(2))
                 .exceptionally(early -> null));
         assertThat(world.epoch()).isEqualTo(1);
+    }
+
+    @Test
+    void aMemberGetsOnlyAKeyThatItHasGenerated() {
+        Bytes foreign = cluster.plan.signatures.keyOf(5);
+        assertThatThrownBy(() -> world.change(next ->
+                        next.withMember(next.roster().member(2).orElseThrow().withKey(foreign))))
+                .hasMessageContaining("node 2 has not generated");
+        assertThat(world.await(world.administrator.rotateKey(2, TIMEOUT)).epoch())
+                .isEqualTo(1);
     }
 
     @Test

@@ -6,13 +6,17 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.client.ClientException;
 import io.concordat.client.PendingChange;
+import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.link.RequestFailures;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +33,40 @@ public record ApprovalRequests(ClientCore client, Configuration present) {
 
     /** The count is a second question: of two administrators who approve at once, one then sees both approvals. */
     CompletableFuture<HeldApprovals> approve(Configuration next) {
-        return tell(NodeOperations.APPROVE, next.encode()).thenCompose(done -> held());
+        List<CompletableFuture<Void>> confirmations = next.roster().members().stream()
+                .filter(this::getsAnotherKey)
+                .map(this::confirmKey)
+                .toList();
+        return Futures.all(confirmations)
+                .thenCompose(confirmed -> tell(NodeOperations.APPROVE, next.encode()))
+                .thenCompose(done -> held());
+    }
+
+    private boolean getsAnotherKey(ClusterMember next) {
+        return !present.roster().member(next.node()).orElse(next).key().equals(next.key());
+    }
+
+    /**
+     * Whoever holds the new key gets the seat, and no approver can tell from a key whose it is. So the member itself is
+     * asked, before there is an approval that the proposer could use. It names the same key until that is enrolled.
+     */
+    private CompletableFuture<Void> confirmKey(ClusterMember next) {
+        return ask(next.node(), NodeOperations.NEW_KEY, Bytes.EMPTY, in -> in.raw(in.remaining()))
+                .exceptionally(failure -> {
+                    throw new ClientException(
+                            ErrorCode.NOT_READY,
+                            "node " + next.node() + " must confirm its new key: "
+                                    + RequestFailures.reason(RequestFailures.of(failure)));
+                })
+                .thenAccept(generated -> {
+                    if (!generated.equals(next.key())) {
+                        throw new ClientException(
+                                ErrorCode.USAGE,
+                                Advice.with(
+                                        "node " + next.node() + " has not generated the key that this change gives it",
+                                        "Use `concordat member rotate-key`, or `member replace` for another machine."));
+                    }
+                });
     }
 
     /** {@code digest}: empty for whichever change this key has approved. */
