@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.EnrolledClient;
 import io.concordat.change.Right;
+import io.concordat.remote.ClientLines;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.counter.CounterMessages;
 import io.concordat.services.counter.CounterMessages.CounterCommand;
+import io.concordat.services.limiter.RateLimit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +55,26 @@ class RightsTest {
 
     private static ConcordatClient connect(String identity, Path cluster) throws Exception {
         return ConcordatClient.connectWithText(identity, Files.readString(cluster.resolve("cluster.toml")), PATIENCE);
+    }
+
+    @Test
+    void aRotatedKeyMayStillSetLimits() throws Exception {
+        try (PortCluster cluster = new PortCluster(home.resolve("c"), "raft", 1, Map.of("log.sync", "false"))) {
+            cluster.startAll();
+            EnrolledClient old = ClientLines.client(ClientLines.prepareClient(home.resolve("old"), "shop"));
+            Bytes key = ClientLines.client(ClientLines.prepareClient(home.resolve("new"), ""))
+                    .key();
+            cluster.admin.addClient(old);
+            cluster.admin.change(
+                    next -> next.withSetting("limiter.keys", old.key().toHex()));
+
+            cluster.admin.rotateClient("shop", key);
+
+            try (ConcordatClient shop = connect(Files.readString(home.resolve("new/client.toml")), cluster.directory)) {
+                shop.limits().store("api", RateLimit.of(3, Duration.ofHours(1))).join();
+                assertThat(shop.limits().take("api", 1).join().remaining()).isEqualTo(2);
+            }
+        }
     }
 
     @ParameterizedTest

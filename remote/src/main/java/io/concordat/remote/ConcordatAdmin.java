@@ -295,7 +295,7 @@ public final class ConcordatAdmin implements AutoCloseable {
                 throw new IllegalArgumentException("the key '" + old.name()
                         + "' is derived from the secret; add an administrator, and revoke this key");
             }
-            return KeyInheritance.replaced(next, key, new EnrolledClient(old.name(), newKey, old.admin()));
+            return KeyInheritance.rotated(next, old, newKey);
         }));
     }
 

@@ -10,7 +10,20 @@ import java.util.Optional;
 
 /** What a client key gets from the key that it replaces. A key without rights may do everything, so they must pass. */
 public final class KeyInheritance {
+    /** The one right that a setting grants. */
+    private static final String LIMITER_KEYS = "limiter.keys";
+
     private KeyInheritance() {}
+
+    /** {@code next} in which {@code client} has another key, and may do with it what it could before. */
+    public static Configuration rotated(Configuration next, EnrolledClient client, Bytes key) {
+        String listed = next.settings().text(LIMITER_KEYS, "");
+        String passed = listed.replaceAll("(?i)" + client.key().toHex(), key.toHex());
+        return replaced(
+                passed.equals(listed) ? next : next.withSetting(LIMITER_KEYS, passed),
+                client.key(),
+                new EnrolledClient(client.name(), key, client.admin()));
+    }
 
     /** {@code next} with {@code heir} enrolled instead of the key {@code old}, and with its restriction. */
     public static Configuration replaced(Configuration next, Bytes old, EnrolledClient heir) {
