@@ -85,6 +85,8 @@ class FoundingPageTest {
     }
 
     private void anAccountFollowsItsNameToANewKey() throws Exception {
+        follow("concordat prepare b/new --client --name shop-b > other.txt");
+        follow("concordat client rotate-key shop-a --line other.txt --cluster a/admin # exits with 2");
         follow("concordat prepare a/new --client > key.txt");
         follow("agree client rotate-key shop-a --line key.txt");
         follow("cp a/node/cluster.toml a/new");

@@ -151,7 +151,14 @@ public final class ClientCommands {
                     .findFirst()
                     .orElseThrow(() -> CommandFailed.usage(
                             "no enrolled client has the name or key '" + client + "'", "one that `client ls` shows"));
-            Bytes key = KeyOptions.read(line, old.admin()).key();
+            EnrolledClient read = KeyOptions.read(line, old.admin());
+            // The wrong file would give one party all that another owns.
+            if (!read.name().isEmpty() && !read.name().equals(old.name())) {
+                throw CommandFailed.usage(
+                        "the line in " + line + " is for '" + read.name() + "', not for '" + client + "'",
+                        "a line with the enrolled name, or without a name");
+            }
+            Bytes key = read.key();
             if (key.equals(old.key()) && !options.output.json()) {
                 Output.say("note: " + client + " has this key already. For a new key, prepare a new directory.");
             }
