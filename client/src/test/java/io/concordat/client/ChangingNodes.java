@@ -4,6 +4,7 @@ import static io.concordat.client.ReceiptFixture.signer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.concordat.approval.internal.Approvals;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
@@ -71,6 +72,9 @@ final class ChangingNodes {
 
     /** Whether the client's transport rejects the answers to queries. It ends when the client fetches epochs. */
     boolean answersAreTooLong;
+
+    /** The digest that each administrator has approved. */
+    final SortedMap<Bytes, Hash> approvals = new TreeMap<>();
 
     boolean losesChanges;
     boolean settles = true;
@@ -291,6 +295,13 @@ final class ChangingNodes {
                         (node.offers == null ? history.after(in.u64()) : node.offers).encode();
                     case NodeOperations.REPORT -> report(number).encode();
                     case NodeOperations.NEW_KEY -> signer(50 + number).publicKey();
+                    case NodeOperations.APPROVE -> {
+                        approvals.put(
+                                ADMIN,
+                                Configuration.decode(in.raw(in.remaining())).digest());
+                        yield Bytes.EMPTY;
+                    }
+                    case NodeOperations.APPROVALS -> new Approvals(approvals).encode();
                     case NodeOperations.CHANGES -> {
                         reply.setError(node.refusal).setMessage("its own reason");
                         yield node.changes.encode();

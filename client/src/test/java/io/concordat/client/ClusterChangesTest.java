@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
@@ -14,6 +15,7 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.Succession;
 import io.concordat.client.internal.change.Survey;
+import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -306,6 +308,26 @@ class ClusterChangesTest {
 
         nodes.node(1).files = own -> own.withMember(member(2, true).at("proxy", 7, 8));
         assertThat(done(set(changes, "a"), SOON).roster().member(2)).contains(member(2, true));
+    }
+
+    @Test
+    void oneByzantineMemberCannotVetoTheFirstChangeOfSeveralAdministrators() {
+        start("pbft");
+        EnrolledClient second = new EnrolledClient("second", signer(101).publicKey(), true);
+        nodes.present = Configuration.first(
+                nodes.present.roster(),
+                withClient(nodes.present, second).clients(),
+                nodes.present.groups(),
+                Settings.of(Map.of(Threshold.KEY, "2")),
+                Threshold.REVISION);
+        nodes.node(1).files = own -> own.withClients(List.of());
+        nodes.node(2).files = own -> own.withClients(List.of(second));
+        assertFails(set(changes, "a"), SOON, ErrorCode.WRONG_CONFIGURATION, "node 1 has other client keys");
+
+        nodes.node(2).files = own -> own;
+        assertFails(set(changes, "a"), SOON, ErrorCode.TIMEOUT, "1 of 2 approvals");
+        nodes.approvals.put(second.key(), nodes.approvals.get(ChangingNodes.ADMIN));
+        assertThat(done(set(changes, "a"), SOON).epoch()).isEqualTo(1);
     }
 
     @Test

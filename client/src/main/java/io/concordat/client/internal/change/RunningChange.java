@@ -273,20 +273,31 @@ public final class RunningChange {
                                 "the first change of a cluster cannot give a member another address",
                                 "Approve any other change first, such as `concordat upgrade`."));
             }
-            ClientException failure = survey.failures().get(node);
-            if (failure != null && failure.code() == ErrorCode.WRONG_VERSION) {
-                throw new ClientException(
-                        ErrorCode.WRONG_VERSION, "node " + node + ": " + RequestFailures.reason(failure));
-            }
-            NodeReport report = survey.reports().get(node);
-            String difference = report == null ? null : Survey.difference(present, report.configuration());
-            if (difference != null) {
-                throw new ClientException(
+        }
+        List<ClientException> deviations = next.roster().members().stream()
+                .flatMap(member -> Stream.ofNullable(deviation(member.node(), present, survey)))
+                .toList();
+        // Where no party rules alone, none may veto either: its member could keep its administrator in office.
+        if (deviations.size() >= (joint ? present.roster().oneCorrect() : 1)) {
+            throw deviations.get(0);
+        }
+    }
+
+    /** How {@code node} differs from the others in epoch 0, by its own account; null if it does not. */
+    private static @Nullable ClientException deviation(int node, Configuration present, Survey survey) {
+        ClientException failure = survey.failures().get(node);
+        if (failure != null && failure.code() == ErrorCode.WRONG_VERSION) {
+            return new ClientException(
+                    ErrorCode.WRONG_VERSION, "node " + node + ": " + RequestFailures.reason(failure));
+        }
+        NodeReport report = survey.reports().get(node);
+        String difference = report == null ? null : Survey.difference(present, report.configuration());
+        return difference == null
+                ? null
+                : new ClientException(
                         ErrorCode.WRONG_CONFIGURATION,
                         "node " + node + " has " + difference + " than the other nodes. Before the first change, all"
                                 + " must run with the same cluster.toml and the same versions");
-            }
-        }
     }
 
     private boolean isAdmin(Configuration configuration) {
