@@ -72,8 +72,8 @@ final class ChangeConsent {
         if (Threshold.isJoint(present.settings()) && !approvals.suffice(present, proposal.next())) {
             throw new StartRefused(
                     ErrorCode.NOT_READY,
-                    "it needs " + Threshold.of(present.settings()) + " approvals, given with release 0.7 or later"
-                            + " since its start, and has those of " + approvers);
+                    "it needs " + Threshold.of(present.settings()) + " approvals, so others must repeat theirs,"
+                            + " with release 0.7 or later; since its start it has got those of " + approvers);
         }
         return sign(key, present, proposal, approvers);
     }
