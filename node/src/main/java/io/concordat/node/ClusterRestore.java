@@ -1,5 +1,6 @@
 package io.concordat.node;
 
+import io.concordat.approval.internal.Threshold;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
@@ -142,7 +143,8 @@ public final class ClusterRestore {
     }
 
     /**
-     * Writes {@code directory}, which is new or empty, in the layout of {@code concordat init}.
+     * Writes {@code directory}, which is new or empty, in the layout of {@code concordat init}. It has no
+     * {@code admin.toml} if changes need several administrators.
      *
      * @throws ConfigRefused if the backup is damaged or an option is wrong; then nothing was written
      */
@@ -159,7 +161,7 @@ public final class ClusterRestore {
             HeapBudget.check(wanted.settings(), wanted.groups().size(), ConfigKeys.bytes(own, "jvm.heap"));
             ConfigurationChecks.ofFrames(frames(wanted), frames(saved));
 
-            SortedMap<Path, ClientFile> clients = clients(layout.nodes());
+            SortedMap<Path, ClientFile> clients = clients(layout.nodes(), wanted.settings());
             List<EnrolledClient> enrolled = new ArrayList<>(wanted.clients());
             clients.values()
                     .forEach(each ->
@@ -171,7 +173,7 @@ public final class ClusterRestore {
             }
             SuccessorCluster cluster =
                     new SuccessorCluster(keyed, floor(backup.head()), SuccessorCluster.rightful(secret, saved, past));
-            cluster.warnOfRevivedSecret(saved, warnings);
+            cluster.warnOfNewPowers(saved, warnings);
 
             return OutputDirectory.fill(directory, () -> {
                 ClusterInit.requireNew(directory);
@@ -266,10 +268,13 @@ public final class ClusterRestore {
     }
 
     /** A backup holds no private key, so the identities that {@code init} writes are drawn anew. */
-    private static SortedMap<Path, ClientFile> clients(int nodes) {
+    private static SortedMap<Path, ClientFile> clients(int nodes, Settings agreed) {
         SecureRandom random = new SecureRandom();
         SortedMap<Path, ClientFile> all = new TreeMap<>();
-        all.put(Path.of(ClientFile.ADMIN), new ClientFile(Ed25519Key.generate(random), true));
+        // A further key would give one party a second approval.
+        if (!Threshold.isJoint(agreed)) {
+            all.put(Path.of(ClientFile.ADMIN), new ClientFile(Ed25519Key.generate(random), true));
+        }
         all.put(Path.of(ClientFile.NAME), new ClientFile(Ed25519Key.generate(random), false));
         for (int node = 1; node <= nodes; node++) {
             all.put(SuccessorDirectory.clientFile(node), new ClientFile(Ed25519Key.generate(random), false));

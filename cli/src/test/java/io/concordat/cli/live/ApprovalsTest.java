@@ -8,6 +8,7 @@ import io.concordat.change.Right;
 import io.concordat.cli.Ran;
 import io.concordat.client.ApprovalsNeeded;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
 import io.concordat.node.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
@@ -127,6 +128,24 @@ class ApprovalsTest {
         as("c", "change approve " + proposed("b", "client revoke shop")).exits(0);
         as("c", "session end " + session).exits(0);
         as("a", "lock acquire door --wait 0s").exits(0);
+    }
+
+    @Test
+    @Order(5)
+    void aRestoreAddsAnAdministratorOnlyIfOneDecidesAlone() {
+        String backup = home.resolve("joint.backup").toString();
+        as("a", "backup " + backup).exits(0);
+        Path joint = home.resolve("joint");
+        Ran.json("restore", backup, joint.toString()).exits(0);
+        assertThat(joint.resolve(ClientFile.ADMIN)).doesNotExist();
+        assertThat(ClusterFile.read(joint.resolve(ClusterFile.NAME)).enrolled())
+                .filteredOn(EnrolledClient::admin)
+                .hasSize(3);
+
+        Path alone = home.resolve("alone");
+        Ran lowered = Ran.json("restore", backup, alone.toString(), "--set", "admin.approvals=1");
+        assertThat(lowered.exits(0).out()).contains("'b'", "'c'", "are new or were restricted");
+        assertThat(alone.resolve(ClientFile.ADMIN)).exists();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.concordat.node.internal.restore;
 
+import io.concordat.approval.internal.ConfigurationFacts;
 import io.concordat.approval.internal.Threshold;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
@@ -39,10 +40,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -133,12 +137,23 @@ public final class SuccessorCluster {
         return names;
     }
 
-    /** If a secret has power that had none in {@code old}. */
-    public void warnOfRevivedSecret(Configuration old, Consumer<String> warnings) {
+    /** If a secret has power that had none in {@code old}, or a key escapes the restrictions of that cluster. */
+    public void warnOfNewPowers(Configuration old, Consumer<String> warnings) {
         if (next.clients().stream().anyMatch(EnrolledClient::isOfSecret)
                 && old.clients().stream().noneMatch(EnrolledClient::isOfSecret)) {
             warnings.accept("The old cluster had no valid secret, and the given one is an administrator of the new"
                     + " cluster. If others know it, run `concordat client revoke cluster-secret`.");
+        }
+        Set<Bytes> unrestricted = old.clients().stream()
+                .map(EnrolledClient::key)
+                .filter(key -> old.rights(key).isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+        List<EnrolledClient> wider = next.clients().stream()
+                .filter(client -> next.rights(client.key()).isEmpty() && !unrestricted.contains(client.key()))
+                .toList();
+        if (unrestricted.size() < old.clients().size() && !wider.isEmpty()) {
+            warnings.accept("The keys " + ConfigurationFacts.names(wider) + " are new or were restricted, and may now"
+                    + " read and write everything. Check them with `concordat client ls`.");
         }
     }
 

@@ -42,10 +42,11 @@ public record SuccessorDirectory(SortedMap<Path, String> clientFiles, SortedMap<
                     .secret(ClientFile.NAME, client(clientFile(node)))
                     .nodeFile(Objects.requireNonNull(nodeFiles.get(nodeFile(node)))));
         }
-        homes.add(new NewHome(directory, cluster.first())
+        NewHome top = new NewHome(directory, cluster.first())
                 .epochs(history)
-                .secret(ClientFile.NAME, client(Path.of(ClientFile.NAME)))
-                .secret(ClientFile.ADMIN, client(Path.of(ClientFile.ADMIN))));
+                .secret(ClientFile.NAME, client(Path.of(ClientFile.NAME)));
+        String admin = clientFiles.get(Path.of(ClientFile.ADMIN));
+        homes.add(admin == null ? top : top.secret(ClientFile.ADMIN, admin));
         NewHome.writeAll(homes);
     }
 
