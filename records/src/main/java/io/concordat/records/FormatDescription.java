@@ -74,7 +74,7 @@ final class FormatDescription {
         for (NamedType each : cases == null ? List.<NamedType>of() : cases) {
             if (!version.lacks(each.getType())) {
                 String name = visit(mapper.constructType(each.getType()));
-                add(type, each.hasName() ? each.getName() : name, "case");
+                add(type, each.hasName() ? each.getName() : name, "case " + name);
             }
         }
     }
@@ -99,7 +99,8 @@ final class FormatDescription {
         for (Field field : type.getDeclaredFields()) {
             JsonAlias alias = field.getAnnotation(JsonAlias.class);
             if (alias != null && !version.lacks(field)) {
-                List.of(alias.value()).forEach(name -> add(type, name, "alias"));
+                String content = visit(mapper.constructType(field.getGenericType()));
+                List.of(alias.value()).forEach(name -> add(type, name, "alias " + content));
             }
         }
     }

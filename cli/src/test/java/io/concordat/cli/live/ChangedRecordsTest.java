@@ -60,6 +60,27 @@ class ChangedRecordsTest {
         record Account(long points) {}
     }
 
+    interface Nested {
+        record Account(long cents, List<Entry> entries, Account parent) {}
+
+        sealed interface Entry {}
+
+        record Deposit(long cents) implements Entry {}
+    }
+
+    interface RenamedInside {
+        record Wallet(long cents, @JsonAlias("entries") List<Line> lines, Wallet parent) {}
+
+        sealed interface Line {}
+
+        record Deposit(long amount) implements Line {}
+    }
+
+    interface Flattened {
+        @JsonIgnoreProperties({"entries", "parent"})
+        record Wallet(long cents) {}
+    }
+
     private static final Supplier<StateMachine> FIRST = machine(First.Account.class, "1");
 
     @TempDir
@@ -115,6 +136,15 @@ class ChangedRecordsTest {
         assertThatThrownBy(() -> testRelease(List.of(FIRST, machine(Renamed.Account.class, "2"))))
                 .hasMessageContainingAll("Account.cents", "does not read");
         assertThat(warnings()).contains("A stored " + Renamed.Account.class.getName() + " has the component 'cents'");
+    }
+
+    @Test
+    void aNestedRecordIsComparedWithTheOneThatTakesItsPlace() throws IOException {
+        Supplier<StateMachine> nested = machine(Nested.Account.class, "1");
+
+        assertThatThrownBy(() -> testRelease(List.of(nested, machine(RenamedInside.Wallet.class, "2"))))
+                .hasMessageContaining("holds [Deposit.cents],");
+        testRelease(List.of(nested, machine(Flattened.Wallet.class, "2")));
     }
 
     @Test

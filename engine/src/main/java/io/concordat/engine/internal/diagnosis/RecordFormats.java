@@ -3,6 +3,7 @@ package io.concordat.engine.internal.diagnosis;
 import io.concordat.api.Codec;
 import io.concordat.engine.internal.execution.MapFormat;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,28 +42,21 @@ public final class RecordFormats {
         versions.computeIfAbsent(version, same -> new LinkedHashSet<>()).addAll(maps);
     }
 
-    /** Only the names of components count, because a new version often has a record of its own. */
+    /** A version that converts a map opens it with several codecs, and one of them must read it. */
     private void requireReadable(Set<MapFormat> previous, String version, Set<MapFormat> maps) {
         for (MapFormat stored : previous) {
-            Set<String> read = maps.stream()
+            SortedSet<String> lost = maps.stream()
                     .filter(each -> each.map().equals(stored.map()))
-                    .flatMap(each -> each.parts().keySet().stream())
-                    .map(RecordFormats::component)
-                    .collect(Collectors.toSet());
-            List<String> lost = stored.parts().keySet().stream()
-                    .filter(part -> !read.contains(component(part)))
-                    .toList();
-            if (!read.isEmpty() && !lost.isEmpty()) {
+                    .map(each -> UnreadParts.of(stored.parts(), each.parts()))
+                    .min(Comparator.comparingInt(Set::size))
+                    .orElseGet(TreeSet::new);
+            if (!lost.isEmpty()) {
                 mistakes.add(
                         "The map '" + stored.map() + "' holds " + lost + ", which the new code of version " + version
                                 + " does not read. Keep the old name, or mark it with"
                                 + " @JsonAlias or @JsonIgnoreProperties.");
             }
         }
-    }
-
-    private static String component(String part) {
-        return part.substring(part.lastIndexOf('.') + 1);
     }
 
     /**
