@@ -1,5 +1,6 @@
 package io.concordat.pbft;
 
+import io.concordat.change.internal.Rotation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * A turn that is used up ends as soon as the group has work, so an idle group keeps its view and can sleep.
  */
 final class Incumbency {
-    static final String HAD_ITS_TURN = "has had its turn";
-
     private static final long NOTHING = 0;
     private static final long NEW_VIEW = -1;
 
@@ -124,7 +123,7 @@ final class Incumbency {
         }
         // The last decision may have come just too early for the others. A lone complaint must not keep all awake.
         boolean busy = core.now() - turn.busyAt < core.config.requestNanos();
-        return busy && turn.busyAt - turn.since >= length.nanos() ? HAD_ITS_TURN : null;
+        return busy && turn.busyAt - turn.since >= length.nanos() ? Rotation.HAD_ITS_TURN : null;
     }
 
     /** Whether the view is about to end as planned. The turn has begun a little earlier at some replicas. */

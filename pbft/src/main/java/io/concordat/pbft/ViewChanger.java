@@ -1,5 +1,6 @@
 package io.concordat.pbft;
 
+import io.concordat.change.internal.Rotation;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.PreparedCertificate;
@@ -176,7 +177,7 @@ final class ViewChanger {
     private void because(String ofOthers) {
         String fault = fault();
         if (fault == null && incumbency.nearlyOver()) {
-            fault = Incumbency.HAD_ITS_TURN;
+            fault = Rotation.HAD_ITS_TURN;
         }
         String seen = fault == null ? ofOthers : PrimaryMonitor.about(core.view.primary(), fault);
         core.out.because(grievance != null ? grievance : seen);

@@ -78,6 +78,29 @@ class NodeLogTest {
     }
 
     @Test
+    void aPlannedTurnIsLoggedOnlyForDebugging() throws Exception {
+        LOGGER.setLevel(ch.qos.logback.classic.Level.DEBUG);
+        try (TestCluster cluster =
+                new TestCluster(home.resolve("c"), 4, "--protocol", "pbft", "--set", "pbft.rotation-interval=1s")) {
+            long deadline = System.nanoTime() + SECONDS.toNanos(60);
+            while (!levelsOf("leads view").contains("DEBUG")) {
+                assertThat(deadline - System.nanoTime())
+                        .as("time left for a quiet turn")
+                        .isPositive();
+                cluster.json("counter add x --timeout 30s").exits(0);
+            }
+            assertThat(levelsOf("has had its turn")).containsOnly("DEBUG");
+        }
+    }
+
+    private List<String> levelsOf(String text) {
+        return events.stream()
+                .filter(event -> event.getFormattedMessage().contains(text))
+                .map(event -> event.getLevel().toString())
+                .toList();
+    }
+
+    @Test
     void F26_theExceptionThatStopsANodeIsLoggedOnceWithItsStackTrace() throws Exception {
         CompletableFuture<String> failed = new CompletableFuture<>();
         try (Node node = Concordat.inMemory()

@@ -14,6 +14,9 @@ public final class Rotation {
     public static final String EXEMPT = "pbft.rotation-exempt";
     public static final String REPLACE_SLOW = "pbft.replace-slow-primary";
 
+    /** How the reason for a view change ends if the change was planned. */
+    public static final String HAD_ITS_TURN = "has had its turn";
+
     private static final int SINCE_REVISION = 5;
     private static final int OTHERS_SINCE_REVISION = 7;
 

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.change.internal.MemberNames;
+import io.concordat.change.internal.Rotation;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.protocol.Effect;
 import io.concordat.runtime.internal.Logs;
@@ -18,8 +19,10 @@ final class LeaderLog {
         }
         String term = context.everyMember() ? "view" : "term";
         String group = context.group().name();
+        String reason = change.reason().isEmpty() ? before.reason() : change.reason();
         if (!change.reason().isEmpty()) {
-            LOG.info(
+            log(
+                    reason,
                     "group {}: this node has left {} {} and asks for another leader: {}",
                     group,
                     term,
@@ -36,7 +39,16 @@ final class LeaderLog {
                     .member(change.leader())
                     .map(MemberNames::shown)
                     .orElse(Integer.toString(change.leader()));
-            LOG.info("group {}: node {} leads {} {}", group, leader, term, change.term());
+            log(reason, "group {}: node {} leads {} {}", group, leader, term, change.term());
+        }
+    }
+
+    /** Planned turns would write megabytes a day for each group, and push the audit lines out of the log file. */
+    private static void log(String reason, String pattern, Object... arguments) {
+        if (reason.endsWith(Rotation.HAD_ITS_TURN)) {
+            LOG.debug(pattern, arguments);
+        } else {
+            LOG.info(pattern, arguments);
         }
     }
 }
