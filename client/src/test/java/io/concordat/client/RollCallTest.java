@@ -5,6 +5,7 @@ import static io.concordat.client.ClientFixture.TTL;
 import static io.concordat.client.ClientFixture.submit;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.api.Condition;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.Waiting;
 import io.concordat.config.Limits;
@@ -89,6 +90,25 @@ class RollCallTest {
 
         world.runtime.run(Duration.ofMillis(200));
         assertThat(nodes.next().node()).as("the attempt is repeated there").isEqualTo(leader);
+    }
+
+    @Test
+    void theUnexecutedBatchesOfAFailedMemberAreNoOverload() {
+        assertThat(refusalWhileMembersReport(Condition.BEHIND)).contains("overloaded");
+        assertThat(refusalWhileMembersReport(Condition.FAILED)).doesNotContain("overloaded");
+    }
+
+    private static String refusalWhileMembersReport(String condition) {
+        ClientFixture silent = new ClientFixture();
+        silent.nodes.opens = false;
+        silent.nodes.name(1, 1, 1, 2, 3);
+        silent.nodes.views.replaceAll((node, view) ->
+                view.toBuilder().setCommitIndex(9).putConditions(condition, "").build());
+        CompletableFuture<String> refusal =
+                silent.client.openSession(TTL, Duration.ofSeconds(5)).handle((session, failure) -> failure.toString());
+        silent.runtime.run(Duration.ofSeconds(6));
+        assertThat(refusal).isCompleted();
+        return refusal.join();
     }
 
     @Test

@@ -202,7 +202,8 @@ public final class RollCall {
             }
             if (context.setup.nodes().contains(node)
                     && status.getAppliedIndex() < status.getCommitIndex()
-                    && !status.containsConditions(Condition.NO_QUORUM)) {
+                    && !status.containsConditions(Condition.NO_QUORUM)
+                    && !status.containsConditions(Condition.FAILED)) {
                 executingAt.put(node, context.now());
             }
             if (silent && answersBefore == answersOfGroup && needsLeader()) {
