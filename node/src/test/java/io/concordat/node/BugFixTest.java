@@ -8,17 +8,20 @@ import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
 import io.concordat.api.Command;
 import io.concordat.api.DurableStore;
+import io.concordat.api.KeyedState;
 import io.concordat.api.Node;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.error.StartRefused;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group of one, with a durable store, whose code changes without a new version. */
+/** A group of one whose code changes without a new version. */
 @Tag("slow")
 class BugFixTest {
     private final StoredTally.Store store = new StoredTally.Store(() -> {});
@@ -63,6 +66,74 @@ class BugFixTest {
                 .isEqualTo("bb");
         assertThatThrownBy(() -> appendOnce(appending("c", "0s").set("replay.accept", consent)))
                 .isInstanceOf(StartRefused.class);
+    }
+
+    /** The state at the change is still being written when the member stops. */
+    private static String appendAroundAFixAfterAChange(String saveTimeout) {
+        try (TestCluster cluster = TestCluster.raft(1)
+                .allowDifferingStates()
+                .set("snapshot.write-rate", "1KiB")
+                .set("replay.save-timeout", saveTimeout)
+                .host("text", () -> new KeyedAppender("a"))
+                .start()) {
+            cluster.group("text").submit(KeyedAppender.GROW).join().orThrow();
+            cluster.set("snapshot.every-commands", "100000");
+            cluster.group("text").submit(KeyedAppender.TEXT).join().orThrow();
+            cluster.deploy(1, "text", List.of(() -> new KeyedAppender("b")));
+            return cluster.group("text")
+                    .submit(KeyedAppender.TEXT)
+                    .join()
+                    .orThrow()
+                    .toUtf8();
+        }
+    }
+
+    @Test
+    void aStopSoonAfterAChangeOfTheClusterSavesTheState() {
+        assertThat(appendAroundAFixAfterAChange("60s")).isEqualTo("ab");
+    }
+
+    @Test
+    void commandsSoonAfterAChangeOfTheClusterAreCheckedToo() {
+        assertThatThrownBy(() -> appendAroundAFixAfterAChange("0s")).hasMessageContaining("replay.accept");
+    }
+
+    private static final class KeyedAppender implements StateMachine {
+        static final Bytes TEXT = Bytes.utf8("text");
+        static final Bytes GROW = Bytes.utf8("grow");
+
+        private final String letter;
+        private KeyedState state;
+
+        KeyedAppender(String letter) {
+            this.letter = letter;
+        }
+
+        @Override
+        public void open(KeyedState opened) {
+            state = opened;
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            if (command.bytes().equals(GROW)) {
+                for (int key = 0; key < 32; key++) {
+                    state.put(Bytes.utf8("filler " + key), Bytes.wrap(new byte[64 << 10]));
+                }
+            } else {
+                state.put(TEXT, Bytes.concat(text(), Bytes.utf8(letter)));
+            }
+            return text();
+        }
+
+        @Override
+        public Bytes query(Query query) {
+            return text();
+        }
+
+        private Bytes text() {
+            return Objects.requireNonNullElse(state.get(TEXT), Bytes.EMPTY);
+        }
     }
 
     private record Appender(StoredTally.Store store, String letter) implements StateMachine {

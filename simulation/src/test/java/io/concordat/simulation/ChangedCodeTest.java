@@ -157,6 +157,22 @@ class ChangedCodeTest {
         allServe(REWRITTEN);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void membersAcceptTheSameResultsWhereverTheyHaveStoppedBefore(String protocol) {
+        sell(protocol, Map.of("replay.accept", "all"));
+        for (Member member : cluster.members.subList(0, 2)) {
+            stop(member);
+            member.start();
+            cluster.millisUntilReady();
+        }
+        cluster.await(cluster.submit(0, "eve")).orThrow();
+
+        crashAndDeploy(true);
+
+        allServe(REWRITTEN);
+    }
+
     @Test
     void beforeRevisionSevenNothingIsRefused() {
         revision = 6;

@@ -484,6 +484,7 @@ public final class Applier {
                 snapshots.save(machine(), markedIndex);
                 then.run();
             } else {
+                hurrySnapshot();
                 loop.schedule(BUSY_NANOS, () -> save(markedIndex, then));
             }
         });

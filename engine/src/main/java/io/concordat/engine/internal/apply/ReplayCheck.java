@@ -70,9 +70,23 @@ public final class ReplayCheck {
         }
         expected = confirmed.of(context.groupId());
         Manifest found = context.store().saved();
-        saved = found != null && found.index() <= tail ? found : null;
+        saved = found != null && found.index() <= tail && !wouldSplitMembers(found) ? found : null;
         long last = Math.max(confirmed.indexOf(context.groupId()), saved == null ? 0 : saved.index());
         until = enabled && last > index ? last : 0;
+    }
+
+    /**
+     * Members that accept new results must all get the same ones. The states of earlier stops are at another index on
+     * each member, so each would keep another part of the old results.
+     */
+    private boolean wouldSplitMembers(Manifest state) {
+        long index = confirmed.indexOf(context.groupId());
+        return state.index() < index && accepts(index) && !divergence.alone();
+    }
+
+    private boolean accepts(long index) {
+        return ReplaySettings.accepts(
+                context.parts().node.setup().settings(), context.group().name(), index);
     }
 
     /** The first entry of an epoch holds no command, and is executed even without a quorum. */
@@ -176,13 +190,16 @@ public final class ReplayCheck {
 
     private void refuseUnlessAccepted(long index) {
         String group = context.group().name();
-        if (ReplaySettings.accepts(context.parts().node.setup().settings(), group, index)) {
+        if (accepts(index)) {
             LOG.warn(
                     "group {}: executing the log again has changed the results of commands up to index {}, and {}"
                             + " accepts that. Remove the setting when all members run.",
                     group,
                     index,
                     ReplaySettings.ACCEPT);
+            if (resumedAt == 0) {
+                dropSaved();
+            }
             confirmed.forget(context.groupId());
             return;
         }
@@ -226,13 +243,15 @@ public final class ReplayCheck {
         return Math.max(resumedAt, confirmed.indexOf(context.groupId())) >= index;
     }
 
-    /** Stores what a quorum has confirmed by now, as far as a restart would execute it in this epoch. Any thread. */
+    /** Stores what a quorum has confirmed by now, as far as a restart would execute it. Any thread. */
     public void recordConfirmed() {
-        if (trustsState() && snapshots.baseIsWritten()) {
+        if (trustsState()) {
+            // Without the base, a restart executes the epoch before, and must check that before it writes the base.
+            long kept = snapshots.baseIsWritten() ? 0 : context.boundary().index();
             for (Fingerprint each : divergence.confirmed()) {
                 if (each.index() > context.boundary().index() + 1
                         && each.index() <= context.parts().log.durable()) {
-                    confirmed.advance(context.groupId(), each);
+                    confirmed.advance(context.groupId(), each, kept);
                 }
             }
         }
@@ -246,14 +265,18 @@ public final class ReplayCheck {
         if (until == 0 && !needsSaved && !standing.rewritten() && divergence.inDoubt(standing)) {
             context.readLoop().execute(() -> {
                 Manifest state = context.store().saved();
-                try {
-                    if (state != null && !allPartsConfirmedFrom(state.index())) {
-                        context.store().dropSaved();
-                    }
-                } catch (IOException e) {
-                    LOG.debug("the saved state is deleted later: {}", e.getMessage());
+                if (state != null && !allPartsConfirmedFrom(state.index())) {
+                    dropSaved();
                 }
             });
+        }
+    }
+
+    private void dropSaved() {
+        try {
+            context.store().dropSaved();
+        } catch (IOException e) {
+            LOG.debug("the saved state is deleted later: {}", e.getMessage());
         }
     }
 

@@ -84,7 +84,7 @@ public final class ConfirmedStates {
         return Bytes.concat(content, Hash.of(content).bytes());
     }
 
-    /** At most one for each part of the state. */
+    /** For each part of the state, at most one from each epoch that a restart may execute. */
     public synchronized List<Fingerprint> of(int group) {
         return groups.getOrDefault(group, List.of());
     }
@@ -94,12 +94,14 @@ public final class ConfirmedStates {
         return of(group).stream().mapToLong(Fingerprint::index).max().orElse(0);
     }
 
-    /** Replaces an earlier fingerprint of the same part. */
-    public synchronized void advance(int group, Fingerprint confirmed) {
+    /** Replaces the earlier fingerprints of the same part, except for those up to the index {@code kept}. */
+    public synchronized void advance(int group, Fingerprint confirmed, long kept) {
         List<Fingerprint> parts = new ArrayList<>(of(group));
-        parts.removeIf(old -> old.part() == confirmed.part() && old.index() < confirmed.index());
-        if (parts.stream().noneMatch(old -> old.part() == confirmed.part())) {
+        parts.removeIf(old -> old.part() == confirmed.part() && old.index() > kept && old.index() < confirmed.index());
+        if (parts.stream().noneMatch(old -> old.part() == confirmed.part() && old.index() > kept)) {
             parts.add(confirmed);
+        }
+        if (!parts.equals(of(group))) {
             groups.put(group, List.copyOf(parts));
             changed();
         }
