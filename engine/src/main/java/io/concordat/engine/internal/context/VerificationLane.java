@@ -114,6 +114,10 @@ public final class VerificationLane {
 
     private void pause(Flow flow) {
         synchronized (this) {
+            if (!flow.equals(paused)) {
+                // The last frame of a closed connection may follow the first of the next, which must not stay paused.
+                resume();
+            }
             paused = flow;
             flow.pause();
         }

@@ -32,6 +32,17 @@ class VerificationLaneTest {
     }
 
     @Test
+    void aLateFrameOfAClosedConnectionDoesNotLeaveTheNextOnePaused() {
+        lane.submit(150, flow, () -> {});
+        assertThat(flow.paused).isTrue();
+        lane.submit(10, new Switch(), () -> {});
+
+        lane.settled(160);
+
+        assertThat(flow.paused).isFalse();
+    }
+
+    @Test
     void F12_aLargeFrameIsNotCheckedOnTheIoThread() {
         submit("large", VerificationLane.SMALL_BYTES + 1);
         assertThat(done).isEmpty();
