@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.snapshot;
 
+import io.concordat.runtime.internal.Allowance;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -9,16 +10,20 @@ import java.util.TreeMap;
 /**
  * Bounds the pieces of durable stores that all groups of a node await from one member. They share a connection, which
  * drops what its buffer does not hold. Transfers take turns. Each is known by the task that tells it to try again,
- * which must not block. Thread-safe.
+ * which must not block. The groups also share the rate of each member, through {@link SourcePace}. Thread-safe.
  */
 public final class PieceWindow {
     private static final int PIECES = 6;
+
+    /** Half of what a source allows, because requests may arrive closer together than they were sent. */
+    private static final long BURST_BYTES = (long) TransferQueue.READS * Manifest.Chunk.MAX / 2;
 
     private final Map<Integer, Source> sources = new TreeMap<>();
 
     private static final class Source {
         private final Map<Runnable, Integer> taken = new HashMap<>();
         private final Set<Runnable> waiting = new LinkedHashSet<>();
+        private final Allowance rate = new Allowance(0, BURST_BYTES);
         private int free = PIECES;
 
         void wakeFirst() {
@@ -26,6 +31,12 @@ public final class PieceWindow {
                 waiting.iterator().next().run();
             }
         }
+    }
+
+    synchronized Allowance rate(int node, long bytesPerSecond) {
+        Allowance rate = sources.computeIfAbsent(node, same -> new Source()).rate;
+        rate.setRate(bytesPerSecond);
+        return rate;
     }
 
     /** Whether the transfer may ask {@code node} for a piece. If not, it must try again when it is told to. */

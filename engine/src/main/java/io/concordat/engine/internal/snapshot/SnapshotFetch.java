@@ -47,6 +47,7 @@ public final class SnapshotFetch {
     private final SnapshotStore store;
     private final SnapshotId id;
     private final PieceSources sources;
+    private final SourcePace pace;
     private final SnapshotStore.Draft draft;
     /** The pieces that are not here. Each is either requested, being checked, or {@link #missing}. */
     private final Set<Integer> lacking = new TreeSet<>();
@@ -95,6 +96,7 @@ public final class SnapshotFetch {
         this.store = store;
         this.id = id;
         this.sources = new PieceSources(nodes);
+        this.pace = new SourcePace(store.window(), context.bytesPerSecond());
         this.draft = store.draft();
         this.mayAskAt = now();
         this.progressAt = now();
@@ -165,6 +167,7 @@ public final class SnapshotFetch {
     public void abandon() {
         over = true;
         abandoned = true;
+        pace.cancel();
         if (storeFetch != null) {
             storeFetch.abandon();
         }
@@ -287,12 +290,19 @@ public final class SnapshotFetch {
                 break;
             }
             int number = missing.first();
-            missing.remove(number);
-            open.put(number, node);
-            sources.asked(node, number, now);
             long size = number == MANIFEST || known == null
                     ? BucketDigests.LENGTH + (long) id.chunks() * Chunk.ENCODED
                     : known.chunks().get(number).length();
+            // Only old manifests have the digests of all buckets.
+            long delay = pace.delay(node, number == MANIFEST ? size - BucketDigests.LENGTH : size, now);
+            if (delay > 0) {
+                mayAskAt = now + delay;
+                break;
+            }
+            pace.asked();
+            missing.remove(number);
+            open.put(number, node);
+            sources.asked(node, number, now);
             mayAskAt = Math.max(mayAskAt, now) + size * 1_000_000_000L / context.bytesPerSecond();
             context.sender().send(node, new SnapshotMessage.Ask(id.index(), id.manifest(), number));
         }
@@ -399,6 +409,10 @@ public final class SnapshotFetch {
             }
         }
         slowness.look(now, SlowTransfer.cause(arriving, new TreeSet<>(open.values()), waiting), this::progress);
+        if (open.isEmpty() && pace.waits() && waiting) {
+            // The turns of other groups are no stall.
+            progressAt = Math.min(anyLink.at(now), progressAt + CHECK_NANOS);
+        }
         // At a low rate, a single chunk takes longer.
         long stalled = STALLED_NANOS + Chunk.MAX * 1_000_000_000L / context.bytesPerSecond();
         if (anyLink.observe(now, !arriving.isEmpty()) - progressAt > stalled && atWork == 0) {

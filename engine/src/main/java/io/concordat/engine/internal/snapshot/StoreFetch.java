@@ -41,6 +41,8 @@ final class StoreFetch {
     private final Summary agreed;
     private final int pieces;
     private final long pieceNanos;
+    private final int manifestBytes;
+    private final SourcePace pace;
     private final List<Integer> members;
     private final Deque<Integer> sources;
     private final Consumer<@Nullable String> ended;
@@ -101,6 +103,8 @@ final class StoreFetch {
         this.agreed = Objects.requireNonNull(manifest.store());
         this.pieces = StoreStreams.pieces(agreed.bytes());
         this.pieceNanos = SnapshotId.CHUNK_BYTES * 1_000_000_000L / context.bytesPerSecond();
+        this.pace = new SourcePace(store.window(), context.bytesPerSecond());
+        this.manifestBytes = manifest.encode().length();
         this.members = List.copyOf(nodes);
         this.sources = new ArrayDeque<>(nodes);
         this.ended = ended;
@@ -117,6 +121,7 @@ final class StoreFetch {
      */
     private void pin() {
         pinnedAt = now();
+        members.forEach(node -> pace.charge(node, manifestBytes, pinnedAt));
         members.forEach(
                 node -> context.sender().send(node, new SnapshotMessage.Ask(id.index(), id.manifest(), MANIFEST)));
     }
@@ -130,6 +135,7 @@ final class StoreFetch {
     void abandon() {
         Attempt last = attempt;
         attempt = null;
+        pace.cancel();
         if (last != null) {
             store.window().leave(last.node, last.hasTurn);
             // What a failure or a late write leaves is swept later.
@@ -205,8 +211,11 @@ final class StoreFetch {
         long now = now();
         while (present.next < pieces
                 && (present.open.isEmpty() || present.next < present.open.first() + StoreStreams.WINDOW)) {
-            if (now - present.mayAskAt < 0) {
-                pumpLater(present, present.mayAskAt - now);
+            long delay = now - present.mayAskAt < 0
+                    ? present.mayAskAt - now
+                    : pace.delay(present.node, StoreStreams.length(agreed.bytes(), present.next), now);
+            if (delay > 0) {
+                pumpLater(present, delay);
                 return;
             }
             if (!store.window().take(present.node, present.hasTurn)) {
@@ -214,6 +223,7 @@ final class StoreFetch {
             }
             present.progressAt = present.asked.isEmpty() ? present.link.at(now) : present.progressAt;
             present.mayAskAt = now + pieceNanos;
+            pace.asked();
             present.open.add(present.next);
             ask(present, present.next++);
         }
