@@ -1,6 +1,7 @@
 package io.concordat.simulation.internal.plan;
 
 import io.concordat.change.internal.LeaderPriorities;
+import io.concordat.change.internal.Rotation;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;
@@ -31,6 +32,7 @@ public final class SeededSettings {
     private static final long LIMITS_SEED = 0x7469676874L;
 
     private static final long PRIORITIES_SEED = 0x7072696FL;
+    private static final long ROTATION_SEED = 0x7475726EL;
 
     /** A change must fit into a bundle. */
     private static final int CHANGE_BYTES = 4 << 10;
@@ -99,6 +101,9 @@ public final class SeededSettings {
             values.putIfAbsent(LeaderPriorities.MOVE_AFTER, "200ms");
         } else if (plan.load != null) {
             values.putIfAbsent(LeaderPriorities.MOVE_AFTER, "0s");
+        }
+        if (plan.varied && plan.load == null && new SeededRandom(seed ^ ROTATION_SEED).chance(0.2)) {
+            values.putIfAbsent(Rotation.KEY, "2s");
         }
         return Settings.of(values);
     }
