@@ -8,7 +8,7 @@
 # correct ones reacted as expected. With f+1 Byzantine replicas that cooperate, agreement must break.
 . "$(dirname "$0")/../lib/lib.sh"
 SEEDS=$(scaled 50 2)
-AGAINST_SERVICE="late-proposals stalled-proposals late-quorums late-views padded-batches only-forwards pretended-loss unwanted-batches log-requests forward-flood hoarding starved-successor"
+AGAINST_SERVICE="late-proposals stalled-proposals late-quorums late-views padded-batches only-forwards pretended-loss unwanted-batches log-requests forward-flood hoarding starved-successor stuffed-batches"
 KINDS="equivocating-proposal double-vote equivocating-view-change silent selectively-silent slow-primary
   forged-signature foreign-key replay wrong-digest wrong-checkpoint false-transfer garbage malformed-lengths flood
   far-future censor colluding-client false-replies state-loss mutation

@@ -33,14 +33,16 @@ class RobustnessTest {
     @Tag("nightly")
     @ParameterizedTest
     @MethodSource
-    void rotationBoundsEveryFault(String name) {
+    void rotationBoundsTheLoss(String name) {
         assertBoundedByTurns(FaultTable.named(name), 2);
     }
 
-    static Stream<String> rotationBoundsEveryFault() {
+    /** The manual names the exception: rotation does not bound the work that a primary orders. */
+    static Stream<String> rotationBoundsTheLoss() {
         return Stream.concat(
                         FaultTable.ROWS.stream(), LongStream.rangeClosed(1, 10).mapToObj(FaultTable::combination))
-                .map(LastingFault::name);
+                .map(LastingFault::name)
+                .filter(name -> !name.equals("stuffed-batches"));
     }
 
     @Test

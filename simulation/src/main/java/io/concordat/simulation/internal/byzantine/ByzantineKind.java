@@ -94,7 +94,8 @@ public enum ByzantineKind {
     LOG_REQUESTS("B42", Reaction.OVERCOME, LogRequests::new),
     FORWARD_FLOOD("B43", Reaction.OVERCOME, ForwardFlood::new),
     HOARDING("B44", Reaction.OVERCOME, Hoarding::new),
-    STARVED_SUCCESSOR("B45", Reaction.OVERCOME, StarvedSuccessor::new);
+    STARVED_SUCCESSOR("B45", Reaction.OVERCOME, StarvedSuccessor::new),
+    STUFFED_BATCHES("B46", Reaction.OVERCOME, StuffedBatches::new);
 
     /** How correct members react to a behaviour. */
     public enum Reaction {

@@ -137,9 +137,9 @@ final class ByzantineReplica {
         next.accept(new Effect.Send(correct.to(), other, correct.afterSeq()));
     }
 
-    /** Adds a bundle before those of a proposal, if the batch has room. */
-    Event withBundle(Event.Proposed proposed, Bundle first) {
-        List<Bundle> all = new ArrayList<>(List.of(first));
+    /** Adds bundles before those of a proposal, if the batch has room. */
+    Event withBundles(Event.Proposed proposed, List<Bundle> first) {
+        List<Bundle> all = new ArrayList<>(first);
         all.addAll(proposed.bundles());
         long size = all.stream().mapToLong(b -> b.encoded().length() + 4L).sum();
         if (size > start.limits().batchBytes()) {

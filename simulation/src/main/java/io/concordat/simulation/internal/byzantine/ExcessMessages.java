@@ -167,7 +167,7 @@ final class ExcessMessages {
             if (first == null || proposed.bundles().contains(first) || !replica.chance(PERCENT)) {
                 return proposed;
             }
-            return replica.withBundle(proposed, first);
+            return replica.withBundles(proposed, List.of(first));
         }
 
         @Override

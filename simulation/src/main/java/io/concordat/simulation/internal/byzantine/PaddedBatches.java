@@ -3,6 +3,7 @@ package io.concordat.simulation.internal.byzantine;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
+import java.util.List;
 
 /** B38: a slow primary that adds a large, useless bundle to each batch, so that its delay looks like a thin link. */
 final class PaddedBatches extends Behaviour {
@@ -16,12 +17,8 @@ final class PaddedBatches extends Behaviour {
             return event;
         }
         FloodBundles useless = FloodBundles.of(replica);
-        return useless == null
-                ? event
-                : replica.withBundle(
-                        proposed,
-                        useless.ofInventedSession(
-                                Math.min(PADDING_BYTES, replica.start.limits().bundleBytes() / 2)));
+        int bytes = Math.min(PADDING_BYTES, replica.start.limits().bundleBytes() / 2);
+        return useless == null ? event : replica.withBundles(proposed, List.of(useless.ofInventedSession(bytes)));
     }
 
     @Override

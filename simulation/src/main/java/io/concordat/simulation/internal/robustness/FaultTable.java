@@ -47,6 +47,7 @@ public final class FaultTable {
             ofClient("flood-to-backup", cluster -> FloodingClient.withCommands(cluster, List.of(2))),
             ofClient("flood-to-all", cluster -> FloodingClient.withCommands(cluster, List.of(1, 2, 3, 4))),
             ofClient("invented-sessions", cluster -> FloodingClient.withInventedSessions(cluster, List.of(2, 3, 4))),
+            byzantine("stuffed-batches").under(Traffic.SATURATING),
             broken("two-hang", List.of(1, 2), cluster -> List.of(1, 2).forEach(node -> hang(cluster, node))),
             byzantine("1,2:pretended-loss+stalled-proposals+transit"));
 
