@@ -33,6 +33,7 @@ class ExtremeSettingsTest {
     private static final Set<String> SMALLEST_REFUSED =
             Set.of("limits.peer-frame-bytes", "limits.connection-outbound-bytes", "restore.floor", "signatures", "tls");
     private static final Set<String> LARGEST_REFUSED = Set.of(
+            "admin.approvals",
             "limits.batch-bytes",
             "limits.bundle-bytes",
             "limits.entry-cache-bytes",

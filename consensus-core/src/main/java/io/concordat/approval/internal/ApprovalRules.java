@@ -44,7 +44,7 @@ public final class ApprovalRules {
         }
         return Threshold.of(agreed) > administrators
                 ? Advice.with(
-                        Threshold.KEY + " would be " + Threshold.of(agreed) + ", but the number of administrators "
+                        Threshold.KEY + " would be " + Threshold.of(agreed) + ", but the number of administrators would be "
                                 + administrators,
                         "Add another administrator first, or choose a lower value.")
                 : null;

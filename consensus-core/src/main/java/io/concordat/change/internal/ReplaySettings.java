@@ -34,7 +34,8 @@ public final class ReplaySettings {
     public static String refusal(String group, long index) {
         return "executing the log again gives another state than a quorum has confirmed at index " + index
                 + ", so acknowledged results would change. The state machine was changed without a new version(), or"
-                + " is not deterministic. Start the previous code, run `concordat snapshot save --all` or stop it in"
+                + " is not deterministic. If other members are repairing this one, wait. Otherwise start the"
+                + " previous code, run `concordat snapshot save --all` or stop it in"
                 + " an orderly way, and deploy again; or give the new code a new version(). To accept the new results"
                 + " instead, start with " + ACCEPT + " = \"" + group + "@" + index
                 + "\" (docs/use/machine-failures.md)";
