@@ -44,8 +44,8 @@ public final class ApprovalRules {
         }
         return Threshold.of(agreed) > administrators
                 ? Advice.with(
-                        Threshold.KEY + " would be " + Threshold.of(agreed) + ", but the number of administrators would be "
-                                + administrators,
+                        Threshold.KEY + " would be " + Threshold.of(agreed)
+                                + ", but the number of administrators would be " + administrators,
                         "Add another administrator first, or choose a lower value.")
                 : null;
     }

@@ -126,10 +126,12 @@ final class CommandWindow {
     List<PendingCommand> shed(long now, int sent, long answerNanos, int perSecond) {
         List<PendingCommand> decided = new ArrayList<>();
         missedTimeout = answerNanos > 0 ? missedTimeout : 0;
-        int kept = missedTimeout > 0 || earliestDeadline - now < 2 * answerNanos ? 0 : sent;
+        // Without a backlog, a command has only waited for the last round trip, and the next one takes no longer.
+        long nextAnswer = missedTimeout > 0 || queue.size() >= sent ? 2 * answerNanos : answerNanos;
+        int kept = missedTimeout > 0 || earliestDeadline - now < nextAnswer ? 0 : sent;
         for (Iterator<PendingCommand> all = queue.iterator(); kept < sent && all.hasNext(); ) {
             PendingCommand command = all.next();
-            long needed = Math.max(2 * answerNanos, isOverloadedFor(command) ? command.timeout / 2 : 0);
+            long needed = Math.max(nextAnswer, isOverloadedFor(command) ? command.timeout / 2 : 0);
             // A new command is always tried, or a slow answer would never be followed by a faster one.
             if (command.sequence == null && command.deadline - now < Math.min(needed, command.timeout / 4 * 3)) {
                 all.remove();
