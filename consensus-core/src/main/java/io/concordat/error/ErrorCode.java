@@ -43,8 +43,8 @@ public enum ErrorCode {
             Outcome.REFUSED,
             true,
             3,
-            "A limit of the node is reached; the request was rejected.",
-            "Send less, or try again later; see the settings limits.*."),
+            "The group is overloaded, or a limit of the node is reached; the request was rejected.",
+            "Send less, try again later, or let submitAll wait for room; see the settings limits.*."),
     NO_SPACE(
             Outcome.REFUSED,
             true,

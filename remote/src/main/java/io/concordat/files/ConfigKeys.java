@@ -146,7 +146,7 @@ public final class ConfigKeys {
                     .means("The most bytes per second that each group of a node writes into snapshots."),
             ConfigKey.of(CLUSTER, BYTES, "snapshot.transfer-rate", "64MiB", "1 to 64GiB")
                     .means("The most bytes of snapshots per second that each group of a node fetches, and that a"
-                            + " node sends to one other node."),
+                            + " node sends to one other node, including the entries for a learner."),
             ConfigKey.of(CLUSTER, BYTES, "snapshot.trailing-log", "256MiB", "1 to 64GiB")
                     .means("How much log before the newest snapshot is kept for connected members that still"
                             + " need it. If a durable store is larger than this, its size is used instead."),
@@ -156,7 +156,8 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes", "256MiB", "1MiB to 64GiB")
                     .means("The memory that the state of one group may use. An entry counts with its key"
                             + " and value, plus 65 bytes, or 160 if those exceed 254 bytes. Set it alone for more"
-                            + " room: the share of a key follows, and in a new cluster also jvm.heap."),
+                            + " room: the share of a key follows, and in a new cluster"
+                            + " usually also jvm.heap."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes-per-client", "128MiB", "1MiB to 64GiB")
                     .means("The part of a group's state that the commands of one client key may fill. While it"
                             + " is the default or half of limits.state-bytes, it follows that limit, and under Raft"
