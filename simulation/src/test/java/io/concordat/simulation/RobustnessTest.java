@@ -82,13 +82,23 @@ class RobustnessTest {
     private static void assertBoundedByTurns(LastingFault fault, long cycles) {
         ServiceLevel level = new RobustnessRun(fault, ROTATION).measure(TURN.multipliedBy(cycles * fault.members()));
 
-        assertServed(level, fault.members() == 4 ? 70 : 65);
+        if (fault.members() == 4) {
+            assertServed(level, 70);
+        } else {
+            assertRates(level, 65);
+            // Two faulty turns in a row last as long as the timeout of each client's command.
+            assertThat(level.failures()).isLessThanOrEqualTo(4 * cycles);
+        }
     }
 
     private static void assertServed(ServiceLevel level, int leastPercent) {
+        assertRates(level, leastPercent);
+        assertThat(level.failures()).as("%s", level).isZero();
+    }
+
+    private static void assertRates(ServiceLevel level, int leastPercent) {
         assertThat(level.violations()).isEmpty();
         assertThat(level.percent()).as("%s", level).isGreaterThanOrEqualTo(leastPercent);
         assertThat(level.worstClientPercent()).as("%s", level).isGreaterThanOrEqualTo(50);
-        assertThat(level.failures()).as("%s", level).isZero();
     }
 }
