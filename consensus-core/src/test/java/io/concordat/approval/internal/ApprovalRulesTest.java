@@ -30,7 +30,7 @@ class ApprovalRulesTest {
     void theThresholdNeedsEnoughAdministratorsProvedKeysAndItsRevision() {
         assertThat(ChangeRules.violation(PRESENT, revoking(NEXT, A))).isNull();
         assertThat(ChangeRules.violation(PRESENT, revoking(revoking(NEXT, A), B)))
-                .contains("administrators 2");
+                .contains("administrators would be 2");
         assertThat(ApprovalRules.violation(NEXT.withSetting("tls", "false"))).contains("needs tls");
         assertThat(ApprovalRules.violation(NEXT.withRevision(6))).contains("revision 7");
     }
