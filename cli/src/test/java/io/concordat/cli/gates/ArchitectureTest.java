@@ -137,13 +137,7 @@ class ArchitectureTest {
     /** A name should lead to one file. Released names must stay, and generated ones are not ours to choose. */
     @Test
     void noTwoInternalClassesShareAName() throws IOException {
-        Set<String> released = new TreeSet<>();
-        try (Stream<Path> files =
-                Files.find(Path.of("src/test/resources/released"), 2, (file, any) -> file.endsWith("api.txt"))) {
-            for (Path api : files.toList()) {
-                released.addAll(Files.readAllLines(api));
-            }
-        }
+        Set<String> released = new TreeSet<>(Files.readAllLines(Path.of("src/test/resources/released/api.txt")));
         assertThat(released).contains("io.concordat.Concordat");
         Map<String, List<String>> byName = ours.stream()
                 .filter(type -> type.isTopLevelClass() && !type.getSimpleName().endsWith("-info"))

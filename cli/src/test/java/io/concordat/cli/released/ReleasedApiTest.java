@@ -12,17 +12,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The stored list describes a release and never changes. If this test fails, add and deprecate instead. */
+/** The stored list holds the API of all releases since 0.2. If this test fails, add and deprecate instead. */
 class ReleasedApiTest {
     private static final String MODULE = "module ";
 
-    @ParameterizedTest
-    @ValueSource(strings = {"0.2", "0.3", "0.4", "0.5", "0.6"})
-    void everyReleasedSignatureStillExists(String release) throws IOException {
-        Map<String, List<String>> types = stored(release, name -> !name.startsWith(MODULE));
+    @Test
+    void everyReleasedSignatureStillExists() throws IOException {
+        Map<String, List<String>> types = stored(name -> !name.startsWith(MODULE));
         List<String> breaks = new ArrayList<>();
         types.forEach((name, released) -> {
             try {
@@ -35,22 +32,20 @@ class ReleasedApiTest {
         assertThat(breaks).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"0.2", "0.3", "0.4", "0.5", "0.6"})
-    void everyReleasedModuleStillExportsItsPackages(String release) throws IOException {
+    @Test
+    void everyReleasedModuleStillExportsItsPackages() throws IOException {
         Map<String, Set<String>> modules = ExportedApi.modules(SourceTree.root());
 
-        assertThat(stored(release, name -> name.startsWith(MODULE)))
+        assertThat(stored(name -> name.startsWith(MODULE)))
                 .isNotEmpty()
                 .allSatisfy((name, released) ->
                         assertThat(modules.get(name)).as(name).containsAll(released));
     }
 
     /** The lines of each chosen module or type, by its name. */
-    private static Map<String, List<String>> stored(String release, Predicate<String> chosen) throws IOException {
+    private static Map<String, List<String>> stored(Predicate<String> chosen) throws IOException {
         Map<String, List<String>> blocks = new TreeMap<>();
-        for (String block :
-                Files.readString(Sample.STORED.resolve(release + "/api.txt")).split("\n(?=\\S)", -1)) {
+        for (String block : Files.readString(Sample.STORED.resolve("api.txt")).split("\n(?=\\S)", -1)) {
             List<String> lines = block.lines().map(String::strip).toList();
             if (chosen.test(lines.get(0))) {
                 blocks.put(lines.get(0), lines.subList(1, lines.size()));
