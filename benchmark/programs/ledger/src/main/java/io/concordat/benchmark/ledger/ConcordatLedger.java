@@ -14,7 +14,7 @@ import java.util.concurrent.Future;
 
 /**
  * A program that embeds a member of Concordat. Arguments: its directory, and unless {@code concordat init} has written
- * that, its name, the peers and the file with their secret.
+ * that, its name, the peers, the file with their secret, and any settings as KEY=VALUE.
  */
 public final class ConcordatLedger implements EmbeddedLedger {
     private static final String GROUP = "ledger";
@@ -38,6 +38,10 @@ public final class ConcordatLedger implements EmbeddedLedger {
         NodeBuilder member = Concordat.node(Path.of(arguments[0]));
         if (arguments.length > 1) {
             member = member.self(arguments[1]).peers(arguments[2]).secret(Path.of(arguments[3]));
+        }
+        for (int i = 4; i < arguments.length; i++) {
+            String[] setting = arguments[i].split("=", 2);
+            member = member.set(setting[0], setting[1]);
         }
         for (String group : groups) {
             member = member.host(group, Ledger::new);

@@ -10,6 +10,7 @@ enum Contender {
     SEGMENTS("Concordat, segments", Family.CONCORDAT),
     INSECURE("Concordat, segments, --insecure", Family.CONCORDAT),
     UNSIGNED("Concordat, signatures=false", Family.CONCORDAT),
+    UNSIGNED_SEGMENTS("Concordat, unsigned, segments", Family.CONCORDAT),
     PBFT("Concordat, PBFT", Family.CONCORDAT),
     OLD("old release", Family.YARDSTICK),
     OLD_PBFT("old release, PBFT", Family.YARDSTICK),
@@ -38,7 +39,7 @@ enum Contender {
     /** How many consecutive ports it needs. Concordat gives each node ten. */
     int ports() {
         return switch (this) {
-            case DEFAULT, SEGMENTS, INSECURE, UNSIGNED, OLD -> 30;
+            case DEFAULT, SEGMENTS, INSECURE, UNSIGNED, UNSIGNED_SEGMENTS, OLD -> 30;
             case PBFT, OLD_PBFT -> 40;
             case FLOOR, JGROUPS, JGROUPS_TLS, RATIS, JRAFT, ETCD, ZOOKEEPER -> 10;
         };

@@ -99,6 +99,7 @@ final class Launch {
             case SEGMENTS -> concordat("program", segments);
             case INSECURE -> concordat("program", segments, "--insecure");
             case UNSIGNED -> concordat("program", "--set=signatures=false");
+            case UNSIGNED_SEGMENTS -> concordat("program", segments, "--set=signatures=false");
             case PBFT -> concordat("program", "--protocol=pbft", "--nodes=4");
             case OLD -> concordat("old");
             case OLD_PBFT -> concordat("old", "--protocol=pbft", "--nodes=4");
@@ -115,6 +116,7 @@ final class Launch {
     private void ledgers() throws IOException, InterruptedException {
         switch (system) {
             case DEFAULT -> raftLedgers("library");
+            case UNSIGNED_SEGMENTS -> raftLedgers("library", "signatures=false", "log.store=segments");
             case OLD -> raftLedgers("old-library");
             case PBFT -> pbftLedgers();
             case JGROUPS -> {
@@ -132,7 +134,7 @@ final class Launch {
     }
 
     /** The members form their cluster from a list of peers and a secret, as in the project's README. */
-    private void raftLedgers(String library) throws IOException {
+    private void raftLedgers(String library, String... settings) throws IOException {
         byte[] random = new byte[32];
         new SecureRandom().nextBytes(random);
         Path secret = directory.resolve("secret");
@@ -143,8 +145,10 @@ final class Launch {
                 .collect(Collectors.joining(","));
         for (int member = 0; member < 3; member++) {
             String name = "node-" + member;
-            concordatLedger(
-                    library, member, List.of(directory.resolve(name).toString(), name, peers, secret.toString()));
+            List<String> arguments =
+                    new ArrayList<>(List.of(directory.resolve(name).toString(), name, peers, secret.toString()));
+            arguments.addAll(List.of(settings));
+            concordatLedger(library, member, arguments);
         }
     }
 
