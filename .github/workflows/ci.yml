@@ -31,9 +31,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, bugs, seeds, jackson, examples]
+        part: [tests, bugs, seeds, jackson, examples, operations]
     steps:
+      # The rolling upgrade builds the last release from the history.
       - uses: actions/checkout@v5
+        with: { fetch-depth: 0 }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17 }
       # The test of power cuts needs root.
