@@ -3,7 +3,14 @@
 # Scale: 1
 #
 # BUGS selects ids or modules, such as BUGS="raft E01". A simulation gets up to 1,000 seeds.
+# SINCE=COMMIT plants only the bugs whose source, test class or bug file differs from that commit.
 . "$(dirname "$0")/../lib/lib.sh"
+if [ -n "${SINCE:-}" ]; then
+  needs git
+  CHANGED_LIST="$STATE/changed"
+  (cd "$ROOT" && git diff --name-only --relative --end-of-options "$SINCE" -- && git ls-files --others --exclude-standard) \
+    > "$CHANGED_LIST" || { say "SINCE takes a commit of this clone, not '$SINCE'"; exit 2; }
+fi
 . "$ROOT/acceptance/lib/bugs.sh"
 SEEDS=$(scaled 1000 200)
 

@@ -3,9 +3,9 @@ say "compiling the tests"
 (cd "$ROOT" && mvn -B -q -Pfast test-compile org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath \
   -Dmdep.outputFile=target/tests-classpath) >&2 || exit 1
 
-# plant DIRECTORY [ID | MODULE]...: prints the verdict on each bug. PlantedBugs explains $SEEDS and $SIM.
+# plant DIRECTORY [ID | MODULE]...: prints the verdict on each bug. PlantedBugs explains $SEEDS, $SIM and $CHANGED_LIST.
 plant() {
-  (cd "$ROOT" && java -XX:+UseSerialGC ${SEEDS:+"-Dseeds=$SEEDS"} ${SIM:+"-Dsim=$SIM"} \
+  (cd "$ROOT" && java -XX:+UseSerialGC ${SEEDS:+"-Dseeds=$SEEDS"} ${SIM:+"-Dsim=$SIM"} ${CHANGED_LIST:+"-Dchanged=$CHANGED_LIST"} \
     -cp "acceptance/target/classes:$(cat acceptance/target/tests-classpath)" io.concordat.acceptance.bugs.PlantedBugs "$@")
 }
 

@@ -7,12 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the bugs of all modules, and the sources and tests that they name. */
 final class Checkout {
+    private static final String BUGS = "src/test/bugs";
     private static final Pattern SUPERCLASS = Pattern.compile("(?m)^(?:\\w+ )*class \\w+ extends (\\w+)");
 
     private final Path root;
@@ -30,15 +33,34 @@ final class Checkout {
     }
 
     List<Bug> bugs() throws IOException {
-        List<Bug> bugs = new ArrayList<>();
-        for (Path file : filesUnder("src/test/bugs")) {
-            try {
-                bugs.addAll(BugFile.parse(moduleOf(file), read(file)));
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(root.relativize(file) + ": " + e.getMessage(), e);
-            }
+        return filesUnder(BUGS).stream().flatMap(file -> bugsIn(file).stream()).toList();
+    }
+
+    /** The bugs that one of these files declares, is patched by, or tests. The paths begin at the root. */
+    List<Bug> bugsConcerning(List<String> paths) throws IOException {
+        Set<Path> files = paths.stream().map(root::resolve).collect(Collectors.toSet());
+        return filesUnder(BUGS).stream()
+                .flatMap(file -> bugsIn(file).stream()
+                        .filter(bug -> files.contains(file) || filesNamedBy(bug).anyMatch(files::contains)))
+                .toList();
+    }
+
+    private List<Bug> bugsIn(Path file) {
+        try {
+            return BugFile.parse(moduleOf(file), read(file));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(root.relativize(file) + ": " + e.getMessage(), e);
         }
-        return bugs;
+    }
+
+    private Stream<Path> filesNamedBy(Bug bug) {
+        return Stream.concat(
+                bug.patches().stream().map(patch -> source(bug.module(), patch.file())),
+                bug.tests().stream().map(this::test).map(this::fileOf));
+    }
+
+    private Path fileOf(NamedTest test) {
+        return directory(test.module()).resolve("src/test/java/" + test.type().replace('.', '/') + ".java");
     }
 
     /** The production file whose path ends with the name. A file of the given module is preferred. */

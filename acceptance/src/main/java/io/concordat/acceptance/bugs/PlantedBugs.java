@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
  *
  * <p>The arguments are OUT, and then ids or modules; without any, all bugs are planted. The property "seeds" limits
  * each simulation. The property "sim" holds options of a simulation that replaces the checks that the bugs name.
+ * The property "changed" names a file with one path in each line; only bugs that concern those paths are planted.
  */
 public final class PlantedBugs {
     private PlantedBugs() {}
@@ -26,6 +27,16 @@ public final class PlantedBugs {
                 throw new IllegalArgumentException("usage: PlantedBugs OUT [ID | MODULE]...");
             }
             List<Bug> bugs = select(checkout.bugs(), List.of(arguments).subList(1, arguments.length));
+            String changed = System.getProperty("changed");
+            if (changed != null) {
+                bugs = checkout.bugsConcerning(Files.readAllLines(Path.of(changed))).stream()
+                        .filter(bugs::contains)
+                        .toList();
+                if (bugs.isEmpty()) {
+                    System.err.println("no selected bug concerns the changed files");
+                    return;
+                }
+            }
             String simulation = System.getProperty("sim");
             if (simulation != null) {
                 bugs = bugs.stream()
