@@ -8,7 +8,9 @@
 program_classpath
 compile_driver speed.GroupCreation
 
+measure() { java -Xmx3g "${DRIVER[@]}" "$@" 2> "$STATE/members.log"; }
+
 await_quiet
 expect "all groups are created, and all commands are answered" \
-  step times java -Xmx3g "${DRIVER[@]}" "$(scaled 10 2)" "$(scaled 100 10)" "$(scaled 1000 20)"
+  step times measure "$(scaled 10 2)" "$(scaled 100 10)" "$(scaled 1000 20)"
 finish "$(jq -Rnc '{medians: [inputs | fromjson? | objects]}' "$STATE"/times*)"
