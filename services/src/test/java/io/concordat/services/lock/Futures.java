@@ -1,7 +1,7 @@
 package io.concordat.services.lock;
 
 import io.concordat.services.lock.LockMessages.LockNeed;
-import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,22 +18,28 @@ final class Futures {
     private record Wait(int owner, int permits) {}
 
     private record State(int[][] held, List<List<Wait>> queues) {
-        boolean waits(int owner) {
-            return queues.stream().anyMatch(q -> q.stream().anyMatch(w -> w.owner == owner));
+        boolean[] waiting() {
+            boolean[] waiting = new boolean[OWNERS];
+            for (List<Wait> queue : queues) {
+                for (Wait wait : queue) {
+                    waiting[wait.owner] = true;
+                }
+            }
+            return waiting;
         }
 
-        ByteBuffer key() {
-            ByteBuffer key = ByteBuffer.allocate(held.length * (OWNERS + 1)
-                    + queues.stream().mapToInt(List::size).sum());
+        /** Queues only lose their heads, so the length identifies each of them. */
+        String key() {
+            byte[] key = new byte[held.length * (OWNERS + 1)];
+            int at = 0;
             for (int l = 0; l < held.length; l++) {
                 for (int permits : held[l]) {
                     // Needs are 1 to 100 or all, so that a byte distinguishes them.
-                    key.put((byte) permits);
+                    key[at++] = (byte) permits;
                 }
-                queues.get(l).forEach(w -> key.put((byte) (w.owner + 1)));
-                key.put((byte) 0);
+                key[at++] = (byte) queues.get(l).size();
             }
-            return key.flip();
+            return new String(key, StandardCharsets.ISO_8859_1);
         }
     }
 
@@ -69,17 +75,18 @@ final class Futures {
 
     /** Whether there is a future in which {@code owner} waits for nothing any more. */
     boolean canBeServed(int owner) {
-        Set<ByteBuffer> seen = new HashSet<>();
+        Set<String> seen = new HashSet<>();
         ArrayDeque<State> open = new ArrayDeque<>();
         open.add(start);
         seen.add(start.key());
         while (!open.isEmpty()) {
             State state = open.removeLast();
-            if (!state.waits(owner)) {
+            boolean[] waiting = state.waiting();
+            if (!waiting[owner]) {
                 return true;
             }
             for (int o = 0; o < OWNERS; o++) {
-                if (state.waits(o)) {
+                if (waiting[o]) {
                     continue;
                 }
                 for (int l = 0; l < capacity.length; l++) {
