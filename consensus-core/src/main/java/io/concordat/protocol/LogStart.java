@@ -10,6 +10,7 @@ import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.LargeStates;
 import java.util.ArrayDeque;
 
 /**
@@ -63,7 +64,7 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
 
         private final ArrayDeque<MarkedSnapshot> snapshots = new ArrayDeque<>();
         private final long maxBytes;
-        private long storeBytes;
+        private long snapshotBytes;
 
         /** {@code appended}: bytes that this incarnation had appended to the log when the snapshot was marked. */
         private record MarkedSnapshot(LogTail at, long appended) {}
@@ -81,11 +82,11 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
         }
 
         /**
-         * As above, and a durable store in the snapshot raises the bound to its size. A transfer takes the longer the
-         * larger the store is, so under a fixed bound a member would fetch a large one again and again.
+         * As above, and a large snapshot raises the bound to its size. A transfer takes the longer the
+         * larger the state is, so under a fixed bound a member would fetch a large one again and again.
          */
         public void marked(SnapshotMark mark, long appended) {
-            storeBytes = mark.id().leastStoreBytes();
+            snapshotBytes = LargeStates.takesLongToFetch(mark.id()) ? mark.id().bytes() : 0;
             marked(mark.id().position(), appended);
         }
 
@@ -101,7 +102,7 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
          */
         public LogTail choose(LogTail boundary, long needed, long appended) {
             LogTail chosen = boundary;
-            long bound = Math.max(maxBytes, storeBytes);
+            long bound = Math.max(maxBytes, snapshotBytes);
             while (snapshots.size() > 1) {
                 MarkedSnapshot oldest = snapshots.getFirst();
                 boolean bearable = appended - oldest.appended() < bound && snapshots.size() <= MAX;

@@ -9,7 +9,6 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.RemovedGroup;
-import io.concordat.change.internal.ReplaySettings;
 import io.concordat.engine.disk.Completion;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.internal.context.LocalReads;
@@ -436,9 +435,9 @@ public final class ReplicaHost implements AutoCloseable {
     }
 
     private void stopAndWait() {
+        long saving = StateSaving.allowedNanos(groups);
         stop(() -> {});
-        if (Uninterruptibly.await(
-                REPLICAS_STOP.plusNanos(ReplaySettings.saveNanos(setup.settings())), released::await)) {
+        if (Uninterruptibly.await(REPLICAS_STOP.plusNanos(saving), released::await)) {
             return;
         }
         // A state machine may block the loop of its replica. Closing the log under it is as safe as a crash.

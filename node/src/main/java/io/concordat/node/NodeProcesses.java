@@ -2,6 +2,8 @@ package io.concordat.node;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.ReplaySettings;
+import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.NodeMain.LogRotation;
@@ -251,8 +253,8 @@ public final class NodeProcesses {
     }
 
     /**
-     * SIGTERM to all, SIGKILL to those that do not end in 20 s and the time it takes to seal their data. Returns those
-     * that were running.
+     * SIGTERM to all, SIGKILL to those that do not end in 20 s and the time it takes to save and seal their data.
+     * Returns those that were running.
      */
     public List<Integer> stopAll() {
         TreeMap<Integer, ProcessHandle> running = new TreeMap<>();
@@ -310,7 +312,8 @@ public final class NodeProcesses {
             long bytes = Volume.walk(home(node).resolve(NodeFile.DATA).toRealPath()).stream()
                     .mapToLong(file -> file.toFile().length())
                     .sum();
-            return Duration.ofSeconds(bytes / SEALED_PER_SECOND);
+            return Duration.ofSeconds(bytes / SEALED_PER_SECOND)
+                    .plusNanos(ReplaySettings.saveNanos(Settings.NONE, bytes));
         } catch (IOException | UncheckedIOException e) {
             // Files come and go while the node stops.
             return STOP_TIMEOUT;

@@ -8,6 +8,7 @@ import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.protocol.StepOutput;
 import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.LargeStates;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -67,12 +68,12 @@ final class RaftSnapshots {
 
     /**
      * The leader offers what this log lacks. A repeated offer changes nothing. While a state waits for its log to be
-     * synced, no other snapshot is accepted: the log must not change under that state. Nor while a durable store is
-     * fetched: unlike chunks, nothing of it would count for the other snapshot.
+     * synced, no other snapshot is accepted: the log must not change under that state. Nor while a large state is
+     * fetched: under load, little of it would count for the other snapshot.
      */
     void offered(int leader, SnapshotMark mark) {
-        boolean fetchesStore = fetching != null && fetching.id().leastStoreBytes() > 0;
-        if (swapping == null && !fetchesStore && !isSame(fetching, mark.id())) {
+        boolean fetchesMuch = fetching != null && LargeStates.takesLongToFetch(fetching.id());
+        if (swapping == null && !fetchesMuch && !isSame(fetching, mark.id())) {
             fetching = mark;
             out.add(new Effect.InstallSnapshot(mark.id(), sources(leader, mark)));
         }

@@ -48,14 +48,9 @@ public final class ConfigKeys {
             ConfigKey.of(NODE, BYTES, "disk.reserve", "256MiB", "0 to 64GiB")
                     .means("The free disk space below which the node accepts no writes. A restart may need as"
                             + " much free space as the write-ahead log occupies."),
-            ConfigKey.of(
-                            NODE,
-                            DURATION,
-                            ReplaySettings.SAVE_TIMEOUT,
-                            ReplaySettings.DEFAULT_SAVE_TIMEOUT,
-                            "0s to 3600s")
-                    .means("How long an orderly stop may save the states of all groups together, so that corrected code"
-                            + " can continue from them."),
+            ConfigKey.of(NODE, DURATION, ReplaySettings.SAVE_TIMEOUT, "", "0s to 3600s")
+                    .means("How long an orderly stop may save the states of all groups together for the next start."
+                            + " By default 2 s, and up to 60 s for large states."),
             ConfigKey.of(NODE, TEXT, ReplaySettings.ACCEPT, "")
                     .means("Lets changed code give acknowledged commands new results: GROUP@INDEX up to that index,"
                             + " several with commas, or all."),
@@ -149,7 +144,7 @@ public final class ConfigKeys {
                             + " node sends to one other node, including the entries for a learner."),
             ConfigKey.of(CLUSTER, BYTES, "snapshot.trailing-log", "256MiB", "1 to 64GiB")
                     .means("How much log before the newest snapshot is kept for connected members that still"
-                            + " need it. If a durable store is larger than this, its size is used instead."),
+                            + " need it. For a larger state, its size is used instead."),
             ConfigKey.of(CLUSTER, BYTES, CommandLimits.KEY, "", "16KiB to 128MiB")
                     .means("The largest command. Setting it adjusts limits.bundle-bytes and the frames and queues that"
                             + " a command passes through. Only those limits are written to cluster.toml."),

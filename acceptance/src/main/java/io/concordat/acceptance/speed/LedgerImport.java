@@ -63,6 +63,7 @@ public final class LedgerImport extends TypedStateMachine<LedgerImport.Add, Long
                 .set("limits.state-bytes", "1GiB")
                 .host("ledger", LedgerImport::new)
                 .start()) {
+            Runtime.getRuntime().addShutdownHook(new Thread(node::close));
             TypedGroup<Add, Long> ledger = node.group("ledger", CODEC);
             while (!node.ready()) {
                 Thread.sleep(20);

@@ -8,14 +8,19 @@ import java.util.stream.Stream;
 public final class ReplaySettings {
     public static final String ACCEPT = "replay.accept";
     public static final String SAVE_TIMEOUT = "replay.save-timeout";
-    public static final String DEFAULT_SAVE_TIMEOUT = "2s";
     static final List<String> KEYS = List.of(ACCEPT, SAVE_TIMEOUT);
+
+    private static final long LEAST_SAVE_SECONDS = 2;
+    private static final long MOST_SAVE_SECONDS = 60;
+    /** Far below the usual rate, because several nodes of one machine may stop together. */
+    private static final long SAVED_PER_SECOND = 4 << 20;
 
     private ReplaySettings() {}
 
-    /** How long an orderly stop may spend on saving states. */
-    public static long saveNanos(Settings settings) {
-        return settings.durationNanos(SAVE_TIMEOUT, DEFAULT_SAVE_TIMEOUT);
+    /** How long an orderly stop may spend on saving states, of which large ones have {@code largeBytes}. */
+    public static long saveNanos(Settings settings, long largeBytes) {
+        long seconds = Math.min(MOST_SAVE_SECONDS, LEAST_SAVE_SECONDS + largeBytes / SAVED_PER_SECOND);
+        return settings.durationNanos(SAVE_TIMEOUT, seconds + "s");
     }
 
     /** Whether the operator accepts another state than the confirmed one. The index makes that consent expire. */

@@ -37,6 +37,7 @@ import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
@@ -74,6 +75,7 @@ public final class Applier {
     public final DivergenceWatch divergence;
     public final RoomWatch room;
     public final ReplayCheck replay;
+    public final ReplayDebt debt;
     private final CheckpointStates checkpoints;
     private final StateStanding standing;
     private final MachineCalls calls;
@@ -86,6 +88,8 @@ public final class Applier {
     private @Nullable GroupMachine machine;
     /** The state is being saved for a stop, so no further result may be acknowledged. */
     private boolean halted;
+    /** After a start from the saved state: the protocol's last entry, until it has caught up with that state. */
+    private @Nullable LogTail skipped;
     /** Not null while the next refresh is a late one. */
     private volatile Loop.@Nullable Timer idleRefresh;
 
@@ -131,6 +135,7 @@ public final class Applier {
         this.calls = new MachineCalls(name);
         this.hasher = new StateHasher(context.pool(), new ViewThread(context, "hash"));
         this.snapshots = new DueSnapshots(context, listener::snapshotEnded);
+        this.debt = snapshots.debt;
         this.replies = new CommandReplies(context, routes, listener::role);
         this.queries = new QueryAnswers(context, this::refreshSoon);
         this.awaited = new AwaitedStates(loop);
@@ -158,6 +163,11 @@ public final class Applier {
             replay.replaced();
             replay.begins(first.appliedIndex());
         }
+        SnapshotMark known = ReplicaStart.protocolSnapshot(start.log(), restored);
+        if (restored != null && (known == null || known.index() < first.appliedIndex())) {
+            skipped = known == null ? LogTail.EMPTY : known.id().position();
+            debt.owe(first.appliedIndex());
+        }
         FingerprintRule rule = first.fingerprintRule();
         this.samples = new StateSamples(
                 clock, hasher, divergence.structure, this::freezeStructure, frozen -> frozen.ownFingerprint(rule));
@@ -172,16 +182,17 @@ public final class Applier {
         loop.schedule(REFRESH_NANOS, guarded(this::refresh));
     }
 
-    /** The last entry that the state contains; only before {@link #start}. */
+    /** The last entry that the protocol has handed over. On the applying loop, or before {@link #start}. */
     public LogTail position() {
-        return snapshots.last();
+        return skipped == null ? snapshots.last() : skipped;
     }
 
     /** The state of the start may be the last one of its epoch. It may also have timers, and no entry may follow it. */
     public void start() {
         if (machine().end() != null) {
             onLoop(this::noteEnd);
-        } else if (applied > context.boundary().index() + 1
+        } else if (skipped == null
+                && applied > context.boundary().index() + 1
                 && applied >= context.opened().tail().index()) {
             onLoop(() -> listener.applied(applied, batchDue(), List.of()));
         }
@@ -291,9 +302,7 @@ public final class Applier {
             counters.applyNanos.add(finished - began);
             inline.ran(count, began);
             listener.applied(
-                    machine().appliedIndex(),
-                    machine().batchDue(machine().knownDeadline()),
-                    entries.subList(0, executed));
+                    position().index(), machine().batchDue(machine().knownDeadline()), entries.subList(0, executed));
         });
         inline.execute(
                 count,
@@ -339,6 +348,7 @@ public final class Applier {
 
     private void replaceBy(Supplier<LoadedSnapshot> state) {
         machine = null;
+        skipped = null;
         snapshots.breakOff();
         checkpoints.replaced();
         machine = open(state.get());
@@ -351,7 +361,11 @@ public final class Applier {
     public void repair(SnapshotId id, LongConsumer then) {
         onLoop(() -> {
             RecordLog log = context.opened().log();
-            if (ended || replay.pendingUntil() > 0 || id.index() > applied || log.durable() < applied) {
+            if (ended
+                    || skipped != null
+                    || replay.pendingUntil() > 0
+                    || id.index() > applied
+                    || log.durable() < applied) {
                 then.accept(0);
                 return;
             }
@@ -419,7 +433,7 @@ public final class Applier {
     /** Takes a snapshot once everything handed over before is executed. */
     public void takeSnapshot() {
         onLoop(() -> {
-            if (!snapshots.takeNow(machine())) {
+            if (skipped != null || !snapshots.takeNow(machine())) {
                 loop.schedule(BUSY_NANOS, this::takeSnapshot);
             }
         });
@@ -428,6 +442,15 @@ public final class Applier {
     /** As {@link #takeSnapshot}, right after the entry at {@code index}, which was not handed over yet. */
     public void takeSnapshotAt(long index) {
         onLoop(() -> snapshots.takeAt(index));
+    }
+
+    /** See {@link DueSnapshots#takeAtNextStride}. */
+    public void takeSnapshotAtNextStride() {
+        onLoop(snapshots::takeAtNextStride);
+    }
+
+    public boolean writesSnapshot() {
+        return !snapshots.writer.ready(true);
     }
 
     /** Answers {@code reads} from the state at {@code index} or later. */
@@ -533,6 +556,10 @@ public final class Applier {
     }
 
     private void applyOne(LogEntry entry) {
+        if (skipped != null) {
+            skipped = entry.index() < applied ? new LogTail(entry.term(), entry.index(), entry.hash()) : null;
+            return;
+        }
         Consumer<BundleResult> deliver = result -> {
             if (result.error() == null) {
                 counters.commands.add(result.count());

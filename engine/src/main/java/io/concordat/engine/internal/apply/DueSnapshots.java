@@ -16,6 +16,7 @@ import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.engine.internal.snapshot.SnapshotWriter;
 import io.concordat.engine.internal.snapshot.SnapshotWriter.WriteJob;
+import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Takes a snapshot where one is due or requested, unless the previous one is still being written. Confined to the
+ * Takes a snapshot where one is due or requested, or defers it while the writer is not ready. Confined to the
  * applying loop.
  */
 final class DueSnapshots {
@@ -54,6 +55,7 @@ final class DueSnapshots {
     private final int stride;
     private final Consumer<Event> ended;
     final ViewThread views;
+    final ReplayDebt debt = new ReplayDebt();
     private LogTail last = LogTail.EMPTY;
     private long requestedAt;
     private long takenAt;
@@ -61,6 +63,10 @@ final class DueSnapshots {
     private boolean outdated;
     /** A snapshot was due while the state was quarantined. */
     private boolean postponed;
+    /** A snapshot was due while the writer was not ready. */
+    private boolean deferred;
+    /** See {@link #takeAtNextStride}; 0 for none. */
+    private long expectedAt;
 
     private volatile boolean ownStructure;
 
@@ -143,8 +149,15 @@ final class DueSnapshots {
         if (machine.end() != null) {
             return; // the next epoch writes this state as its base
         }
-        boolean due =
-                schedule.executed(entry, machine.keyed()) || ((outdated || postponed) && entry.index() % stride == 0);
+        boolean scheduled = count(entry, machine);
+        boolean expected = entry.index() == expectedAt && !standing.outvoted();
+        boolean due = scheduled
+                || expected
+                || (deferred && schedule.endsInterval())
+                || ((outdated || postponed) && entry.index() % stride == 0);
+        // A rest would move these away from the index at which the other members take theirs.
+        boolean urgent = expected || (scheduled && schedule.stretched());
+        deferred |= scheduled;
         boolean requested = entry.index() == requestedAt;
         if (standing.quarantined()) {
             postponed |= due;
@@ -154,9 +167,27 @@ final class DueSnapshots {
             }
         } else if (requested && !ready(true)) {
             refuse("the previous snapshot is still being written, or no snapshot can be written at present");
-        } else if (requested || (due && used && ready(false))) {
+        } else if (requested || (due && used && ready(urgent))) {
             take(machine);
         }
+    }
+
+    /** Returns whether the schedule has a snapshot at {@code entry}. */
+    private boolean count(LogEntry entry, GroupMachine machine) {
+        FrozenState state = machine.keyed();
+        boolean scheduled = schedule.executed(entry, state) && used;
+        if (used) {
+            debt.executed(entry.index(), entry.size(), schedule.pace().bytes(), state);
+        }
+        if (scheduled) {
+            debt.owe(entry.index());
+        }
+        return scheduled;
+    }
+
+    /** Takes a snapshot at the next index at which the protocol can use one, if the log gets there. */
+    void takeAtNextStride() {
+        expectedAt = (last.index() / stride + 1) * stride;
     }
 
     /** Takes a snapshot after the entry at {@code index}. */
@@ -203,6 +234,8 @@ final class DueSnapshots {
         ownStructure = frozen.own() != null;
         outdated = false;
         postponed = false;
+        deferred = false;
+        expectedAt = 0;
         takenAt = last.index();
         noteLastChange();
         writer.take(frozen.guardedBy(views.calls()), metadata(machine));
@@ -217,7 +250,7 @@ final class DueSnapshots {
     void repeated(LogEntry entry, GroupMachine machine) {
         machine.takeOverwrittenBytes();
         last = new LogTail(entry.term(), entry.index(), entry.hash());
-        schedule.executed(entry, machine.keyed());
+        count(entry, machine);
     }
 
     /** Writes a state that is about to be replaced. Blocks. A full disk must not prevent the repair. */
@@ -253,9 +286,10 @@ final class DueSnapshots {
             return;
         }
         try {
+            noteLastChange();
             writer.save(machine.freezeDurably().guardedBy(views.calls()), metadata(machine));
         } catch (IOException | MachineFailure | UncheckedIOException e) {
-            LOG.info("group {}: the state is not saved for a start with changed code: {}", group, e.getMessage());
+            LOG.info("group {}: the state is not saved for the next start: {}", group, e.getMessage());
         }
     }
 
@@ -282,6 +316,7 @@ final class DueSnapshots {
     void restored(Manifest from, boolean changedByOpen) {
         outdated = changedByOpen;
         last = from.id().position();
+        deferred = false;
         schedule.restored(from.pace());
     }
 }

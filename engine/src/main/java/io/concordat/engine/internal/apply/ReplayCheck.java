@@ -48,6 +48,8 @@ public final class ReplayCheck {
     private volatile boolean needsSaved;
 
     private volatile long resumedAt;
+    /** The index of the saved state if the start has begun with it, without a replay. */
+    private volatile long beganAt;
 
     ReplayCheck(ReplicaContext context, DivergenceWatch divergence, DueSnapshots snapshots, MachineCalls calls) {
         this.context = context;
@@ -71,6 +73,7 @@ public final class ReplayCheck {
         expected = confirmed.of(context.groupId());
         Manifest found = context.store().saved();
         saved = found != null && found.index() <= tail && !wouldSplitMembers(found) ? found : null;
+        beganAt = saved != null && saved.index() == index ? index : 0;
         long last = Math.max(confirmed.indexOf(context.groupId()), saved == null ? 0 : saved.index());
         until = enabled && last > index ? last : 0;
     }
@@ -240,7 +243,7 @@ public final class ReplayCheck {
 
     /** Whether the results up to {@code index} are confirmed, or are those of the code before. Any thread. */
     public boolean upholds(long index) {
-        return Math.max(resumedAt, confirmed.indexOf(context.groupId())) >= index;
+        return Math.max(Math.max(beganAt, resumedAt), confirmed.indexOf(context.groupId())) >= index;
     }
 
     /** Stores what a quorum has confirmed by now, as far as a restart would execute it. Any thread. */

@@ -10,6 +10,7 @@ import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.protocol.LogWrite.RecordOp;
+import io.concordat.protocol.SnapshotMark;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,21 @@ public record ReplicaStart(
         @Nullable EndedState carried,
         List<RecordOp.Put> ownMessages,
         int firstLeader) {
+    /**
+     * The snapshot after which the protocol hands over entries. It knows only snapshots that the log has marked, so the
+     * state of an orderly stop is ahead of this one.
+     */
+    public static @Nullable SnapshotMark protocolSnapshot(OpenedLog log, @Nullable LoadedSnapshot restored) {
+        SnapshotMark marked = log.snapshot();
+        if (restored == null) {
+            return null;
+        }
+        long known = marked == null ? log.boundary().index() : marked.index();
+        return restored.manifest().index() > known
+                ? marked
+                : restored.manifest().mark();
+    }
+
     public static GroupContext context(HostSetup setup, int group) {
         return new GroupContext(setup.cluster(), group, setup.genesis().epoch());
     }

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.epoch;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.runtime.internal.LargeStates;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -18,9 +19,9 @@ public final class SnapshotOffers {
 
     /** A snapshot, and the nodes that have it. */
     public record Choice(SnapshotId id, List<Integer> sources) {
-        /** The transfer of a durable store takes long, so nodes whose offers come later must keep it too. */
+        /** The transfer of a large state takes long, so nodes whose offers come later must keep it too. */
         public List<Integer> sourcesAmong(Collection<Integer> others) {
-            return id.leastStoreBytes() == 0
+            return !LargeStates.takesLongToFetch(id)
                     ? sources
                     : Stream.concat(sources.stream(), others.stream())
                             .distinct()

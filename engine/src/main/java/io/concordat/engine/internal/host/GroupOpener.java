@@ -5,6 +5,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.GroupEpochs;
+import io.concordat.change.internal.ReplaySettings;
 import io.concordat.config.Limits;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
@@ -31,6 +32,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart.Recovery;
+import io.concordat.protocol.SnapshotMark;
 import io.concordat.runtime.internal.SideBySide;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -225,7 +227,13 @@ public final class GroupOpener {
         }
         store.checkpoints().findWith(() -> ReplicaStart.store(setup, group.id()));
         log = new EarlierEpochs(epochs, host, entered, store, confirmed).cut(log);
-        LoadedSnapshot restored = LoadedSnapshot.SnapshotStart.load(store, log);
+        // New rules and accepted results apply from the marked snapshot on.
+        boolean replays = (rules != null && !RulesCheck.unchanged(rules, log))
+                || ReplaySettings.accepts(host.settings(), group.name(), Math.max(1, confirmed.indexOf(group.id())));
+        LoadedSnapshot restored = replays ? null : new SavedStart(setup, group.id(), log, store).load();
+        if (restored == null) {
+            restored = LoadedSnapshot.SnapshotStart.load(store, log);
+        }
         if (rules != null) {
             RulesCheck check = new RulesCheck(log, restored);
             if (check.mustAdopt(rules, state(setup, group.id(), restored, store))) {
@@ -244,11 +252,9 @@ public final class GroupOpener {
         }
         // A snapshot that the last stop interrupted may have filled the disk.
         store.sweep();
+        SnapshotMark resumed = ReplicaStart.protocolSnapshot(log, restored);
         List<RecordOp.Put> ownMessages = OwnMessages.load(
-                log,
-                setup,
-                restored == null ? 0 : restored.manifest().index(),
-                host.limits().entryCacheBytes());
+                log, setup, resumed == null ? 0 : resumed.index(), host.limits().entryCacheBytes());
         return new OpenedGroup(
                 group,
                 entered,

@@ -149,6 +149,10 @@ final class RulesCheck {
         return !before.equals(rules);
     }
 
+    static boolean unchanged(ExecutionRules rules, OpenedLog log) throws StorageException {
+        return recorded(log, rules).equals(rules);
+    }
+
     private static ExecutionRules recorded(OpenedLog log, ExecutionRules otherwise) throws StorageException {
         return log.log().records(RecordKind.EXECUTION_RULES, 0, 0, READ_BYTES).stream()
                 .map(RecordOp.Put::payload)

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * The step of an orderly stop that saves the states, so that corrected code can continue from them. It waits for no
+ * The step of an orderly stop that saves the states, so that the next start can continue from them. It waits for no
  * other member, and all groups share one deadline. Thread-safe.
  */
 public final class StateSaving {
@@ -33,13 +33,26 @@ public final class StateSaving {
         this.unfinished = new AtomicInteger(replicas.size() + 1);
     }
 
+    /** How long the step may take if it begins now. */
+    public static long allowedNanos(HostedGroups groups) {
+        return ReplaySettings.saveNanos(
+                groups.node().setup().settings(),
+                byUrgency(replicas(groups)).stream()
+                        .mapToLong(Replica::bytesToSave)
+                        .sum());
+    }
+
+    private static List<Replica> replicas(HostedGroups groups) {
+        return groups.all().stream()
+                .flatMap(group -> Stream.ofNullable(group.current.get()))
+                .toList();
+    }
+
     /** Never blocks. {@code then} runs once, on any thread. */
     public static void run(HostedGroups groups, Runnable then) {
         NodeParts node = groups.node();
-        long nanos = ReplaySettings.saveNanos(node.setup().settings());
-        List<Replica> replicas = groups.all().stream()
-                .flatMap(group -> Stream.ofNullable(group.current.get()))
-                .toList();
+        long nanos = allowedNanos(groups);
+        List<Replica> replicas = replicas(groups);
         replicas.forEach(each -> each.applier.replay.recordConfirmed());
         StateSaving saving = new StateSaving(nanos == 0 ? List.of() : byUrgency(replicas));
         Loop.Timer deadline = node.readLoop().schedule(nanos == 0 ? FINGERPRINTS_NANOS : nanos, saving::giveUp);
@@ -55,12 +68,15 @@ public final class StateSaving {
 
     /**
      * First the machines that have thrown, because their code is about to change; then the program's other groups,
-     * which are those with a feed. Built-in services change only with a new version.
+     * which are those with a feed. Built-in services change only with a new version, so they are saved only to
+     * avoid a long replay.
      */
     private static List<Replica> byUrgency(List<Replica> replicas) {
-        return Stream.concat(
+        return Stream.of(
                         replicas.stream().filter(each -> each.applier.machineHasFailed()),
-                        replicas.stream().filter(each -> each.context.group().changes() != null))
+                        replicas.stream().filter(each -> each.context.group().changes() != null),
+                        replicas.stream().filter(each -> each.bytesToSave() > 0))
+                .flatMap(some -> some)
                 .distinct()
                 .filter(each -> each.applier.replay.trustsState() && !each.applier.blocking.executionBlocked())
                 .toList();
@@ -86,8 +102,8 @@ public final class StateSaving {
         waiting.clear();
         if (over.complete(null)) {
             LOG.info(
-                    "Not all states were saved within {}. No data is lost, but a start with changed code may need the"
-                            + " help of other members.",
+                    "Not all states were saved within {}. No data is lost, but the next start executes more of the log,"
+                            + " and with changed code it may need the help of other members.",
                     ReplaySettings.SAVE_TIMEOUT);
         }
     }

@@ -8,7 +8,7 @@ import io.concordat.protocol.AdminRequest;
 
 /**
  * Once a second, compares the state with the peers', and gives up the leadership of a replica whose state machine
- * blocks. Confined to the loop once started.
+ * blocks. It also drives the {@link QuietSnapshot}. Confined to the loop once started.
  */
 final class HealthRounds {
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -32,11 +32,11 @@ final class HealthRounds {
     }
 
     /** Any thread. */
-    void start() {
-        replica.loop.schedule(SECOND_NANOS, this::due);
+    void start(QuietSnapshot quiet) {
+        replica.loop.schedule(SECOND_NANOS, () -> due(quiet));
     }
 
-    private void due() {
+    private void due(QuietSnapshot quiet) {
         if (replica.stopped) {
             return;
         }
@@ -45,7 +45,10 @@ final class HealthRounds {
         if (!skips || applier.blocking.executionBlocked()) {
             replica.post(this::round);
         }
-        replica.loop.schedule(ticker.untilNext(SECOND_NANOS), this::due);
+        if (quiet.owed()) {
+            replica.post(quiet::round);
+        }
+        replica.loop.schedule(ticker.untilNext(SECOND_NANOS), () -> due(quiet));
     }
 
     private void round() {

@@ -13,11 +13,11 @@ import io.concordat.engine.internal.epoch.Learner;
 import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.peers.PeerTraffic;
-import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.ConfigurationAt;
+import io.concordat.protocol.SnapshotMark;
 import io.concordat.runtime.internal.ChargesPeers;
 import java.util.List;
 
@@ -41,7 +41,7 @@ final class ProtocolWiring {
 
     private static ProtocolStart protocolStart(ReplicaContext context, ReplicaStart start) {
         OpenedLog log = context.opened();
-        LoadedSnapshot state = start.restored();
+        SnapshotMark state = ReplicaStart.protocolSnapshot(start.log(), start.restored());
         long boundary = context.boundary().index();
         boolean first = context.history().epoch() == 0;
         Settings settings =
@@ -53,9 +53,7 @@ final class ProtocolWiring {
                 log.recovery(),
                 log.boundary(),
                 // The base has no proof of this epoch, and no member needs it from the protocol.
-                state == null || state.manifest().index() == boundary
-                        ? null
-                        : state.manifest().mark(),
+                state == null || state.index() == boundary ? null : state,
                 log.tail(),
                 log.terms(),
                 first

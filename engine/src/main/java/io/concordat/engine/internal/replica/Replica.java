@@ -212,7 +212,8 @@ public final class Replica extends ReplicaLoop {
         peers.open(traffic);
         applier.start();
         ticker.start();
-        new HealthRounds(this, ticker, applier, admin, exchange::compare).start();
+        new HealthRounds(this, ticker, applier, admin, exchange::compare)
+                .start(new QuietSnapshot(context, applier, snapshots, admin));
     }
 
     public Admission clients() {
@@ -387,6 +388,11 @@ public final class Replica extends ReplicaLoop {
         applier.leave(keepsState, then);
     }
 
+    /** The size of a large state that a stop should save to shorten the next start; else 0. */
+    public long bytesToSave() {
+        return applier.debt.bytesToSave(snapshots.snapshotIndex());
+    }
+
     /** See {@link Applier#save}. */
     public void saveState(Runnable then) {
         applier.save(snapshots.snapshotIndex(), then);
@@ -543,7 +549,7 @@ public final class Replica extends ReplicaLoop {
             long newCommands = context.parts().counters.newCommands.sumThenReset();
             postHere(() -> {
                 boolean settles = !context.settles(continuing) && context.settles(index);
-                continuing = ended ? continuing : index;
+                continuing = ended ? continuing : Math.max(continuing, index);
                 // A change is in force only when the new voters have committed an entry, so an empty one is due.
                 long nextDeadline = context.settles(index) ? deadline : 0;
                 ticker.deadline(nextDeadline);

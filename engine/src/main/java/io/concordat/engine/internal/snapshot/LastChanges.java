@@ -3,6 +3,7 @@ package io.concordat.engine.internal.snapshot;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.SnapshotFolder;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -21,7 +22,8 @@ public final class LastChanges {
 
     private final SnapshotFolder folder;
     private final Map<String, Long> byManifest = new TreeMap<>();
-    private volatile Expected next = new Expected(0, 0);
+    /** The newest two, because a stop may save the state while a snapshot is being written. */
+    private volatile List<Expected> next = List.of(new Expected(0, 0));
 
     private record Expected(long snapshot, long lastChange) {}
 
@@ -30,8 +32,8 @@ public final class LastChanges {
     }
 
     /** The snapshot at the index {@code snapshot} is about to be written. */
-    public void expect(long snapshot, long lastChange) {
-        next = new Expected(snapshot, lastChange);
+    public synchronized void expect(long snapshot, long lastChange) {
+        next = List.of(new Expected(snapshot, lastChange), next.get(0));
     }
 
     /** No batch after the result, up to the snapshot's own, has had a change. */
@@ -47,11 +49,13 @@ public final class LastChanges {
     }
 
     void write(Manifest snapshot) throws IOException {
-        Expected expected = next;
-        if (expected.snapshot() == snapshot.index() && expected.lastChange() < snapshot.index()) {
-            String file = "changed-" + expected.lastChange() + "-in-" + snapshot.file();
-            folder.write(file, Bytes.EMPTY);
-            found(file);
+        for (Expected expected : next) {
+            if (expected.snapshot() == snapshot.index() && expected.lastChange() < snapshot.index()) {
+                String file = "changed-" + expected.lastChange() + "-in-" + snapshot.file();
+                folder.write(file, Bytes.EMPTY);
+                found(file);
+                return;
+            }
         }
     }
 

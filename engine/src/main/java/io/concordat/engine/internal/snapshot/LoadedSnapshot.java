@@ -85,12 +85,15 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
     public static @Nullable LoadedSnapshot saved(SnapshotStore store, long after, SnapshotStart.Entries log)
             throws IOException {
         Manifest saved = store.saved();
-        return saved != null
-                        && saved.index() > after
-                        && log.hash(saved.index()).equals(saved.hash())
-                        && keepIfIntact(store, saved)
-                ? load(store, saved)
-                : null;
+        if (saved == null || saved.index() <= after || !log.hash(saved.index()).equals(saved.hash())) {
+            return null;
+        }
+        try {
+            return load(store, saved);
+        } catch (DamagedSnapshotException e) {
+            SnapshotStart.LOG.error("the saved state is damaged and not used: {}", e.getMessage());
+            return null;
+        }
     }
 
     public LoadedSnapshot underNewRules() {

@@ -11,7 +11,7 @@ import io.concordat.engine.internal.state.TreeState;
 /**
  * At which indexes a snapshot is due: after so many commands or bytes of batches since the last such index. Depends on
  * the log and the agreed configuration alone, so that replicas have snapshots of the same indexes; one that is busy
- * skips an index, it never takes another. Confined to the applying loop.
+ * defers its snapshot to an index that {@linkplain #endsInterval ends an interval}. Confined to the applying loop.
  */
 public final class SnapshotSchedule {
     private static final long LARGE_BYTES = 16 << 20;
@@ -21,6 +21,9 @@ public final class SnapshotSchedule {
     private final int stride;
     private final int entriesPerCommand;
     private Pace pace;
+    private boolean stretched;
+    private boolean intervalPassed;
+    private boolean endsInterval;
 
     /** {@code stride}: one that is due waits for the next multiple of this index. */
     public SnapshotSchedule(Settings settings, int stride, Pace since) {
@@ -43,15 +46,32 @@ public final class SnapshotSchedule {
         for (Bundle bundle : entry.batch().bundles()) {
             commands = sum(commands, bundle.count());
         }
-        pace = new Pace(sum(pace.bytes(), entry.size()), commands);
+        long bytes = sum(pace.bytes(), entry.size());
+        intervalPassed |= bytes / everyBytes > pace.bytes() / everyBytes
+                || commands / everyCommands > pace.commands() / everyCommands;
+        endsInterval = intervalPassed && entry.index() % stride == 0;
+        intervalPassed &= !endsInterval;
+        pace = new Pace(bytes, commands);
+        stretched = false;
         boolean enough = pace.bytes() >= everyBytes || pace.commands() >= everyCommands;
         if (state instanceof TreeState tree && tree.bytes() > LARGE_BYTES) {
+            stretched = true;
             // A snapshot reads the whole state. This bounds its share of the cost of a write, and of a restart.
             enough = enough && (pace.bytes() >= tree.bytes() || pace.commands() >= tree.count() / entriesPerCommand);
         }
         boolean due = enough && entry.index() % stride == 0;
         pace = due ? Pace.NONE : pace;
         return due;
+    }
+
+    /** Whether the size of the state spaces the due indexes, and thereby bounds the cost of snapshots. */
+    public boolean stretched() {
+        return stretched;
+    }
+
+    /** Whether the last entry has completed another interval of the settings, however large the state is. */
+    public boolean endsInterval() {
+        return endsInterval;
     }
 
     /** Does not overflow: no proof covers the pace in a manifest, so a Byzantine replica can choose it. */

@@ -57,7 +57,7 @@ public final class SnapshotStore {
     enum Unlisted {
         /** One that has differed, for an operator. */
         ASIDE("aside-"),
-        /** That of the last orderly stop, for a start with changed code. */
+        /** That of the last orderly stop, for a start with changed code or a large state. */
         SAVED("saved-");
 
         private final String prefix;
@@ -410,11 +410,11 @@ public final class SnapshotStore {
 
         /** The names of the chunks become durable before the manifest, so a manifest never lacks a chunk. */
         void publish(Manifest manifest) throws IOException {
+            lastChanges.write(manifest);
             if (kind != null) {
                 keepAs(kind, manifest);
                 return;
             }
-            lastChanges.write(manifest);
             folder.syncNames();
             String file = manifest.file();
             replace(file, ManifestFile.encode(manifest));
@@ -518,11 +518,12 @@ public final class SnapshotStore {
         pending().forEach(m -> m.chunks().forEach(c -> needed.add(c.file())));
         drafts.forEach(d -> needed.addAll(d.chunks));
         files.keepOnly(needed);
+        Set<String> manifests = new TreeSet<>(published.keySet());
+        unlisted.values().forEach(m -> manifests.add(m.file()));
         for (String file : folder.list()) {
             String chunk = ChunkFiles.chunkOf(file);
             boolean orphan = chunk != null && !needed.contains(chunk);
-            if (orphan
-                    || (drafts.isEmpty() && (file.endsWith(PART) || lastChanges.forgets(file, published.keySet())))) {
+            if (orphan || (drafts.isEmpty() && (file.endsWith(PART) || lastChanges.forgets(file, manifests)))) {
                 folder.delete(file);
             }
         }

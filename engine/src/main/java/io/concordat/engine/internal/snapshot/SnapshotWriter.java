@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 
 /**
  * Writes frozen states to disk beside the running group: one at a time, in the pool, in steps with pauses between them,
- * and not more than a fifth of the time. Thread-safe; nothing here blocks its caller.
+ * and unless they are urgent, not more than a fifth of the time. Thread-safe; nothing here blocks its caller.
  */
 public final class SnapshotWriter {
     private static final Logger LOG = Logs.of(SnapshotWriter.class);
@@ -70,7 +70,7 @@ public final class SnapshotWriter {
     /**
      * Whether a snapshot can be taken now; the caller freezes only then.
      *
-     * @param urgent an operator waits for it: no rest
+     * @param urgent it must not wait for the end of the rest
      */
     public boolean ready(boolean urgent) {
         return !busy && !stopped && (urgent || clock.monotonicNanos() - restUntil >= 0);

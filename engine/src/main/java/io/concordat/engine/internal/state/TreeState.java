@@ -163,4 +163,9 @@ public final class TreeState extends FrozenState {
             return visitor.visit(Entries.key(entry), Entries.value(entry)) && --left > 0;
         }
     }
+
+    /** The size of its {@link TreeRecords}. */
+    public long recordBytes() {
+        return payload + TreeRecords.HEADER * count();
+    }
 }
