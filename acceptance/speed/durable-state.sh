@@ -2,7 +2,7 @@
 # Shows: a state of 2 GiB in RocksDB, with a heap of 256 MiB, survives kills, a new member and a restore. A restart takes at most 1.5 times as long as with a tenth of that state; needs 15 GB of disk
 # Scale: 1
 #
-# Members with a heap of 256 MiB keep 2 GiB in the RocksDB store of the examples, under Raft and PBFT. While it grows, the leader is
+# Members with a heap of 256 MiB keep 2 GiB in a RocksDbStore, under Raft and PBFT. While it grows, the leader is
 # killed, then all at once, then a member for so long that it fetches the whole store under load. Each command is executed once. A new
 # member gets the store and votes. A restart takes at most 1.5 times as long as at a tenth of the size. At that tenth, a backup is
 # restored, and its member is recovered. A member without its store is refused. PARTS chooses some of "raft pbft". Needs 15 GB of disk.

@@ -32,4 +32,7 @@ module io.concordat.engine {
             io.concordat.node,
             io.concordat.simulation,
             io.concordat.storage;
+    exports io.concordat.engine.internal.store to
+            io.concordat.simulation,
+            io.concordat.storage;
 }

@@ -8,4 +8,6 @@ module io.concordat.storage {
 
     exports io.concordat.storage to
             io.concordat.node;
+    exports io.concordat.storage.internal.store to
+            io.concordat.node;
 }

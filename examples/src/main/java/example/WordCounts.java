@@ -9,6 +9,7 @@ import io.concordat.api.Query;
 import io.concordat.api.TypedGroup;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.node.RocksDbStore;
 import io.concordat.records.RecordCodec;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,12 +35,8 @@ public final class WordCounts extends TypedStateMachine<WordCounts.Word, Long> {
 
     @Override
     protected Long execute(Word word, Command context) {
-        // An exception would stop every replica, so a bad command gets a reply.
-        if (word == null || word.text() == null) {
-            return -1L;
-        }
         long count = count(word) + 1;
-        store.put(Bytes.utf8(word.text()), Bytes.utf8(Long.toString(count)));
+        store.state().put(Bytes.utf8(word.text()), Bytes.utf8(Long.toString(count)));
         return count;
     }
 
@@ -49,9 +46,8 @@ public final class WordCounts extends TypedStateMachine<WordCounts.Word, Long> {
     }
 
     private long count(Word word) {
-        return store.get(Bytes.utf8(word.text()))
-                .map(stored -> Long.parseLong(stored.toUtf8()))
-                .orElse(0L);
+        Bytes stored = store.state().get(Bytes.utf8(word.text()));
+        return stored == null ? 0 : Long.parseLong(stored.toUtf8());
     }
 
     /** Counts a word once at each of three starts. {@code args[0]}, if given, is the directory. */

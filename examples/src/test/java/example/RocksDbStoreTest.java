@@ -4,17 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import example.WordCounts.Word;
+import example.released.CopiedStore;
 import io.concordat.Concordat;
+import io.concordat.api.DurableStore;
 import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.Node;
 import io.concordat.api.TypedGroup;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.store.StoreState;
 import io.concordat.error.StartRefused;
 import io.concordat.node.ClusterRecovery;
 import io.concordat.node.ClusterRestore;
 import io.concordat.node.PortAllocator;
+import io.concordat.node.RocksDbStore;
+import io.concordat.node.RocksDbStores;
 import io.concordat.node.TestCluster;
+import io.concordat.raft.RaftFactory;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.simulation.Simulation;
+import io.concordat.simulation.SimulationResult;
+import io.concordat.simulation.Workload;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,6 +54,8 @@ class RocksDbStoreTest {
             stores.add(new RocksDbStore(home.resolve(name)));
             RocksDbStore store = stores.get(stores.size() - 1);
             assertThat(store.summary().bytes()).isZero();
+            // For the tests without a node.
+            StoreState.of(store).checkWritesWith(() -> {});
             return store;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -58,7 +69,7 @@ class RocksDbStoreTest {
         }
     }
 
-    private static byte[] content(RocksDbStore store, String checkpoint) throws IOException {
+    private static byte[] content(DurableStore store, String checkpoint) throws IOException {
         try (InputStream in = store.read(checkpoint)) {
             return in.readAllBytes();
         }
@@ -67,14 +78,14 @@ class RocksDbStoreTest {
     @Test
     void aCheckpointKeepsItsStateAndGivesItToAnotherStore() throws IOException {
         RocksDbStore store = open("one");
-        store.put(A, Bytes.utf8("old"));
-        store.put(A, Bytes.utf8("kept"));
-        store.put(HIGH, Bytes.EMPTY);
-        store.put(Bytes.EMPTY, A);
-        store.remove(Bytes.EMPTY);
+        store.state().put(A, Bytes.utf8("old"));
+        store.state().put(A, Bytes.utf8("kept"));
+        store.state().put(HIGH, Bytes.EMPTY);
+        store.state().put(Bytes.EMPTY, A);
+        store.state().remove(Bytes.EMPTY);
         Summary saved = store.summary();
         store.save("1");
-        store.put(A, Bytes.utf8("later"));
+        store.state().put(A, Bytes.utf8("later"));
 
         byte[] content = content(store, "1");
         RocksDbStore other = open("other");
@@ -84,7 +95,7 @@ class RocksDbStoreTest {
         store.revert("1");
         store.delete("1");
         for (RocksDbStore each : stores) {
-            assertThat(each.get(A)).contains(Bytes.utf8("kept"));
+            assertThat(each.state().get(A)).isEqualTo(Bytes.utf8("kept"));
             assertThat(each.summary()).isEqualTo(saved);
         }
         assertThat(store.checkpoints()).isEmpty();
@@ -109,14 +120,14 @@ class RocksDbStoreTest {
     @Test
     void aStoreThatNoNodeUsesRefusesWrites() throws IOException {
         try (RocksDbStore store = new RocksDbStore(home.resolve("one"))) {
-            assertThatThrownBy(() -> store.put(A, A)).hasMessageContaining("durableStore()");
+            assertThatThrownBy(() -> store.state().put(A, A)).hasMessageContaining("durableStore()");
         }
     }
 
     @Test
     void forgedContentLeavesNoCheckpoint() throws IOException {
         RocksDbStore store = open("one");
-        store.put(A, A);
+        store.state().put(A, A);
         store.save("1");
         Bytes entry = Bytes.wrap(content(store, "1"));
         for (Bytes forged :
@@ -134,8 +145,8 @@ class RocksDbStoreTest {
         store.save("1");
         store.close();
 
-        assertThatThrownBy(() -> store.get(A)).hasMessageContaining("is closed");
-        assertThatThrownBy(() -> store.put(A, A)).hasMessageContaining("is closed");
+        assertThatThrownBy(() -> store.state().get(A)).hasMessageContaining("is closed");
+        assertThatThrownBy(() -> store.state().put(A, A)).hasMessageContaining("is closed");
         assertThatThrownBy(() -> store.save("2")).hasMessageContaining("is closed");
         assertThatThrownBy(() -> store.revert("1")).hasMessageContaining("is closed");
     }
@@ -220,7 +231,80 @@ class RocksDbStoreTest {
                     .isEqualTo(1);
             cluster.addMember();
         }
-        assertThat(stores.get(1).get(Bytes.utf8(WORD.text()))).contains(Bytes.utf8("1"));
+        assertThat(stores.get(1).state().get(Bytes.utf8(WORD.text()))).isEqualTo(Bytes.utf8("1"));
+    }
+
+    @Test
+    void theDirectoriesOfTheCopiedExampleOpenWithEqualSummariesInBothDirections() throws IOException {
+        Summary first;
+        byte[] content;
+        try (CopiedStore old = new CopiedStore(home.resolve("one"))) {
+            assertThat(old.summary().bytes()).isZero();
+            old.put(A, HIGH);
+            old.put(Bytes.EMPTY, Bytes.EMPTY);
+            old.save("1");
+            first = old.summary();
+            content = content(old, "1");
+        }
+        RocksDbStore store = open("one");
+        store.revert("1");
+        assertThat(store.summary()).isEqualTo(first);
+        assertThat(content(store, "1")).isEqualTo(content);
+        store.state().put(HIGH, store.state().get(A));
+        store.state().remove(A);
+        store.save("2");
+        Summary second = store.summary();
+        store.close();
+
+        try (CopiedStore old = new CopiedStore(home.resolve("one"))) {
+            old.revert("2");
+            assertThat(old.get(HIGH)).contains(HIGH);
+            assertThat(old.summary()).isEqualTo(second);
+            assertThat(old.receive("3", new ByteArrayInputStream(content(old, "2"))))
+                    .isEqualTo(second);
+        }
+    }
+
+    @Test
+    void theStoreOfARemovedGroupIsDeletedAndItsNameBeginsAgain() throws Exception {
+        try (RocksDbStores all = new RocksDbStores(home);
+                TestCluster cluster = TestCluster.raft(1)
+                        .set("client.timeout", "120s")
+                        .services("counter")
+                        .hostType("words", name -> new WordCounts(all.of(name)))
+                        .start()) {
+            List<RocksDbStore> used = new ArrayList<>();
+            for (int round = 0; round < 2; round++) {
+                cluster.createGroups("words", List.of("tenant"));
+                assertThat(cluster.group("tenant", WordCounts.CODEC)
+                                .submit(WORD)
+                                .get())
+                        .isEqualTo(1);
+                used.add(all.of("tenant"));
+                cluster.removeGroups(List.of("tenant"));
+            }
+            assertThat(used).doesNotHaveDuplicates();
+            all.of("other").removed();
+            assertThat(home.resolve("other")).doesNotExist();
+            assertThatThrownBy(() -> all.of("..")).hasMessageContaining("not the name of a group");
+        }
+    }
+
+    @Test
+    void aMachineOnTheStoreRunsInTheSimulator() {
+        Workload.Source words = random -> WordCounts.CODEC.requests().encode(new Word("w" + random.below(9)));
+        RocksDbStore unused = open("unused");
+        SimulationResult result = Simulation.of(new RaftFactory())
+                .machine(() -> new WordCounts(unused), words, words)
+                .machinesPerMember(() -> {
+                    RocksDbStore store = open("member-" + stores.size());
+                    return () -> new WordCounts(store);
+                })
+                .faults("crash")
+                .time(Duration.ofSeconds(2))
+                .run(1);
+        assertThat(result.violations()).isEmpty();
+        assertThat(stores.get(1).summary().bytes()).isPositive();
     }
 
     @Test

@@ -19,6 +19,13 @@ import java.util.Objects;
  * <p>{@link #summary}, {@link #save} and {@link #revert} are never called beside each other or beside a call of the
  * machine. The other methods are called on any thread at any time, but no checkpoint is written or deleted while it is
  * read. The engine chooses the names. They have at most 100 characters, which are digits, a to f and '-'.
+ *
+ * <p>The database needs cheap copies that survive a restart, such as hard links to immutable files, and checksums of
+ * its own: the summary follows from the writes, and shows no later damage. An orderly stop calls {@link #save} and
+ * gives up after some seconds, so closing the store must wait for a call that still runs. A store on RocksDB should
+ * call {@code RocksDbLibrary.load()} first.
+ *
+ * @see KeyedStore
  */
 public interface DurableStore {
     /**

@@ -200,7 +200,8 @@ public interface StateMachine {
      *
      * <p>Only {@link #apply}, {@link #expire}, {@link #sessionEnded}, {@link #restored} and {@link #restoredBefore} may
      * write to the store. An exception in them or in {@link #nextDeadline} stops the replica: it may come from the disk
-     * of this member alone, and writes to the store cannot be undone. So answer a bad command with a reply.
+     * of this member alone, and writes to the store cannot be undone. So answer a bad command with a reply. A {@link
+     * KeyedStore} is the exception: it undoes the writes, and tells the failures of its disk from those of the machine.
      */
     default @Nullable DurableStore durableStore() {
         return null;

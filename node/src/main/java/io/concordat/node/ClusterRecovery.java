@@ -14,6 +14,7 @@ import io.concordat.change.internal.MachineVersions;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.engine.disk.Disk;
+import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.UserMachine;
 import io.concordat.engine.internal.restore.ReplayedNode;
@@ -33,6 +34,7 @@ import io.concordat.node.internal.restore.OtherMembers;
 import io.concordat.node.internal.restore.SuccessorCluster;
 import io.concordat.node.internal.restore.Survivor;
 import io.concordat.storage.StoppedDirectory;
+import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -148,6 +150,8 @@ public final class ClusterRecovery {
                     ErrorCode.FAILED,
                     e.getMessage() + ". Nothing was changed",
                     "a state machine that executes the log");
+        } catch (IOError e) {
+            throw StorageException.failed(e.getMessage() + ". Nothing was changed", e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.api.KeyedStore;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.GroupLimits;
@@ -52,7 +53,13 @@ class VariedSeedsTest {
 
     @Test
     void aDurableStoreOutlastsCrashesAndChanges() {
-        passes(plan -> plan.workload.machine().get().durableStore() != null);
+        passes(plan -> plan.mix.contains("DURABLE_STORE"));
+    }
+
+    @Test
+    void aKeyedStoreUndoesFailedCommands() {
+        passes(plan -> plan.workload.machine().get().durableStore() instanceof KeyedStore);
+        assertThat(refusals).contains("FAILED");
     }
 
     @Test

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * A name under which RocksDB finds a directory. JNI passes names in modified UTF-8, which is another name if the path
  * has an emoji or the locale is not UTF-8. Linux then offers the directory under the number of an open descriptor.
  */
-record NativePath(String name, @Nullable FileChannel descriptor) implements AutoCloseable {
+public record NativePath(String name, @Nullable FileChannel descriptor) implements AutoCloseable {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
 
     /** No other part of this process may have {@code directory} open. */
-    static NativePath of(Path directory) throws IOException {
+    public static NativePath of(Path directory) throws IOException {
         String utf8 = directory.toUri().getPath();
         if (utf8.chars().allMatch(c -> c < 128)) {
             return new NativePath(directory.toString(), null);

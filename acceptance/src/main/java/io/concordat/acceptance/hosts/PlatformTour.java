@@ -1,6 +1,5 @@
 package io.concordat.acceptance.hosts;
 
-import example.RocksDbStore;
 import example.WordCounts;
 import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
@@ -13,6 +12,7 @@ import io.concordat.node.ClusterRecovery;
 import io.concordat.node.ClusterRestore;
 import io.concordat.node.Founding;
 import io.concordat.node.PortAllocator;
+import io.concordat.node.RocksDbStore;
 import io.concordat.node.TestCluster;
 import io.concordat.remote.ClientBuilder;
 import io.concordat.remote.ConcordatAdmin;

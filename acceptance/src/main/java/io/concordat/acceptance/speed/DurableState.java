@@ -1,6 +1,5 @@
 package io.concordat.acceptance.speed;
 
-import example.RocksDbStore;
 import io.concordat.Concordat;
 import io.concordat.api.Command;
 import io.concordat.api.DurableStore;
@@ -13,6 +12,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.node.ClusterRecovery;
+import io.concordat.node.RocksDbStore;
 import io.concordat.remote.ConcordatClient;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -38,15 +38,16 @@ public final class DurableState {
 
         @Override
         public Bytes apply(Command command) {
-            long count = store.get(COUNT).map(stored -> stored.u64(0)).orElse(0L) + 1;
+            Bytes before = store.state().get(COUNT);
+            long count = before == null ? 1 : before.u64(0) + 1;
             SplittableRandom random = new SplittableRandom(count);
             for (int block = 0; block < 64; block++) {
                 byte[] value = new byte[4 << 10];
                 random.nextBytes(value);
-                store.put(new ByteWriter(12).u64(count).u32(block).toBytes(), Bytes.wrap(value));
+                store.state().put(new ByteWriter(12).u64(count).u32(block).toBytes(), Bytes.wrap(value));
             }
             Bytes encoded = new ByteWriter(8).u64(count).toBytes();
-            store.put(COUNT, encoded);
+            store.state().put(COUNT, encoded);
             return encoded;
         }
 

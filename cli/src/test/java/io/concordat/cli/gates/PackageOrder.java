@@ -19,7 +19,7 @@ final class PackageOrder {
             "change feed core session reads routing link",
             "engine",
             "host restore group replica apply intake idle peers context leading diagnosis epoch snapshot log execution"
-                    + " state",
+                    + " store state",
             "node",
             "restore local founding forming http member meters directory code process",
             "net",

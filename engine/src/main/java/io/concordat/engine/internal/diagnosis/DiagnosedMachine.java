@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.diagnosis;
 
 import io.concordat.api.Access;
+import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.DurableStore;
 import io.concordat.api.Expiry;
@@ -13,6 +14,7 @@ import io.concordat.engine.internal.diagnosis.WriteComparison.Call;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Write;
 import io.concordat.engine.internal.execution.MapFormat;
 import io.concordat.engine.internal.execution.SkipsTime;
+import io.concordat.engine.internal.store.StoreState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashSet;
@@ -21,12 +23,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A user's state machine in a test. It behaves as before, and reports its writes and its exceptions. */
 public final class DiagnosedMachine implements StateMachine, SkipsTime {
+    /** Sets the keys of a store apart from those of the keyed state. */
+    private static final Bytes IN_STORE = Bytes.utf8("store:");
+
     private final StateMachine machine;
     private final int member;
     private final WriteComparison comparison;
@@ -34,6 +40,7 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
     private final SkipsTime time;
     private final SortedMap<Bytes, Write> writes = new TreeMap<>();
     private @Nullable RecordFormats formats;
+    private @Nullable StoreState store;
     private @Nullable Bytes lastCommand;
     private long clusterNanos = -1;
     /** Calls of expire at {@link #clusterNanos}. Batches may share a time, so on a restored state this is unknown. */
@@ -73,10 +80,16 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
         timersKnown = false;
         Call call = comparison.opensFirst(member) ? new Call("open() at index", 0, Bytes.EMPTY, 0) : null;
         Set<MapFormat> maps = new LinkedHashSet<>();
-        KeyedState recording =
-                new RecordingState(state, Bytes.EMPTY, writes, (name, values) -> MapFormat.of(machine, name, values)
-                        .ifPresent(maps::add));
-        run("open", call, () -> machine.open(recording));
+        BiConsumer<String, Codec<?>> opened =
+                (name, values) -> MapFormat.of(machine, name, values).ifPresent(maps::add);
+        KeyedState recording = new RecordingState(state, Bytes.EMPTY, writes, opened);
+        Runnable open = () -> run("open", call, () -> machine.open(recording));
+        store = StoreState.of(durableStore());
+        if (store == null) {
+            open.run();
+        } else {
+            store.opening(stored -> new RecordingState(stored, IN_STORE, writes, opened), open);
+        }
         if (formats != null) {
             formats.opened(version(), maps);
         }
@@ -141,16 +154,24 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
             kept.putAll(writes); // The engine undoes those of a failed call.
             return reply;
         } finally {
-            if (call != null) {
+            if (call != null && !storeHasFailed()) {
                 comparison.wrote(member, call, lastCommand, kept, reply);
             }
         }
+    }
+
+    /** The member then stops, through no fault of the machine, and repeats the call at its restart. */
+    private boolean storeHasFailed() {
+        return store != null && store.failure() != null;
     }
 
     private <T> T reported(String method, @Nullable Bytes request, Supplier<T> work) {
         try {
             return Objects.requireNonNull(work.get(), "it returned null");
         } catch (Throwable e) {
+            if (storeHasFailed()) {
+                throw e;
+            }
             // The engine executes a batch again after a failed nextDeadline, with other writes. After an error
             // of the JVM the member stops, and executes the call again at its restart.
             if (method.equals("nextDeadline") || (e instanceof Error && !(e instanceof AssertionError))) {

@@ -1,7 +1,11 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.store.StoreState;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.OldRevisionCall;
+import java.io.IOError;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
@@ -33,6 +37,7 @@ public final class MachineCalls {
     private BooleanSupplier unsettled = () -> false;
     private volatile boolean hasFailed;
     private @Nullable OldRevisionCall old;
+    private volatile @Nullable StoreState store;
 
     /** One call; {@code number} tells it from earlier ones. */
     public record Call(long number, String method, Thread thread, boolean mayWrite) {}
@@ -68,6 +73,28 @@ public final class MachineCalls {
         }
     }
 
+    /** After a failure of {@code used}, no call has a result, even if the machine has caught the exception. */
+    void watch(@Nullable StoreState used) {
+        store = used;
+    }
+
+    /** Throws what stops the replica if the watched store has failed. */
+    void checkStore() {
+        IOError failure = storeFailure();
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private @Nullable IOError storeFailure() {
+        StoreState used = store;
+        Throwable cause = used == null ? null : used.failure();
+        return cause == null
+                ? null
+                : new IOError(StorageException.failed(
+                        "the durable store of group " + group + " has failed: " + Thrown.describe(cause), cause));
+    }
+
     boolean settles() {
         return !unsettled.getAsBoolean();
     }
@@ -99,13 +126,14 @@ public final class MachineCalls {
             checkNotCancelled();
             T result = old == null ? code.call() : old.run(code::call);
             checkNotCancelled();
+            checkStore();
             if (result == null) {
                 throw new NullPointerException("it must answer, not return null");
             }
             return result;
         } catch (Throwable e) {
             checkNotCancelled();
-            throw new MachineFailure(group, method, e);
+            throw new MachineFailure(group, method, Objects.requireNonNullElse(storeFailure(), e));
         } finally {
             end(interrupted);
         }
@@ -196,6 +224,10 @@ public final class MachineCalls {
 
     /** A client can repeat a failing call: each place in the code is logged at the 1st, 2nd, 4th, 8th … failure. */
     void report(MachineFailure failure, long index, String consequence) {
+        if (storeFailure() != null) {
+            // The machine needs no correction, and the stop of the replica names the cause.
+            return;
+        }
         long times = count(failure.place());
         hasFailed = true;
         if (Long.bitCount(times) == 1) {

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.execution;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import java.io.IOError;
 
 /** A call into a state machine has thrown. Unlike what it threw, this exception can always be printed. */
 public final class MachineFailure extends RuntimeException {
@@ -44,7 +45,8 @@ public final class MachineFailure extends RuntimeException {
 
     /** For a failure while a node starts. */
     public StartRefused refusal() {
-        ErrorCode code = thrown instanceof StorageException ofStore
+        Throwable reason = thrown.getClass() == IOError.class ? thrown.getCause() : thrown;
+        ErrorCode code = reason instanceof StorageException ofStore
                 ? ofStore.code()
                 : thrown instanceof IllegalArgumentException ? ErrorCode.USAGE : ErrorCode.INTERNAL;
         return new StartRefused(code, String.valueOf(getMessage()), Thrown.printable(thrown));

@@ -1,9 +1,14 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.engine.internal.store.StoreState;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens state machines, and decides what becomes of their writes in {@code open}. Writes are kept where all replicas
@@ -17,11 +22,14 @@ final class MachineOpener {
     private final MachineSource source;
     private final MachineCalls calls;
     private final MerkleState state;
+    private final @Nullable StoreState store;
+    private SortedSet<Bytes> scopesInStore = new TreeSet<>();
     private long writes;
     private boolean skipping;
     private long mostWrites;
 
-    MachineOpener(MachineSource source, MerkleState state) {
+    MachineOpener(MachineSource source, MerkleState state, @Nullable StoreState store) {
+        this.store = store;
         this.source = source;
         this.calls = source.calls();
         this.state = state;
@@ -85,12 +93,25 @@ final class MachineOpener {
     private void call(StateMachine machine, FrozenState before) {
         try {
             calls.writing("open", () -> {
-                machine.open(new GuardedState(state.scoped(SCOPE), this::takesWrite, calls, machine));
+                KeyedState keyed = new GuardedState(state.scoped(SCOPE), this::takesWrite, calls, machine);
+                if (store == null) {
+                    machine.open(keyed);
+                } else {
+                    scopesInStore = store.opening(
+                            stored -> new GuardedState(stored, () -> true, calls, machine), () -> machine.open(keyed));
+                }
                 return true;
             });
         } catch (MachineFailure e) {
             state.revertTo(before);
             throw e;
+        }
+    }
+
+    /** For the machine that was opened last, on the state at {@code index}. */
+    void warnOfLeftEntries(long index) {
+        if (store != null) {
+            LeftEntries.warn(calls, state.scoped(SCOPE), scopesInStore, index > 0 && StoreRecord.read(state) == null);
         }
     }
 

@@ -2,6 +2,9 @@ package io.concordat.engine.internal.execution;
 
 import io.concordat.api.DurableStore;
 import io.concordat.api.StateMachine;
+import io.concordat.engine.internal.state.FrozenState;
+import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.engine.internal.store.StoreState;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +65,14 @@ public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls,
     DurableStore storeOf(StateMachine machine) {
         return calls.reading("durableStore", () -> Optional.ofNullable(machine.durableStore()))
                 .orElse(null);
+    }
+
+    /**
+     * Opens a machine that is thrown away, and that reads {@code store} while the group's machine may write it. Throws
+     * {@link MachineFailure}.
+     */
+    public void tryOpen(FrozenState keyed, StoreState store) {
+        new MachineOpener(this, new MerkleState(keyed), store).open(create(), true);
     }
 
     StateMachine create() {

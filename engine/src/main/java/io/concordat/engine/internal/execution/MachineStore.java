@@ -5,8 +5,10 @@ import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.View;
+import io.concordat.engine.internal.store.StoreState;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The durable store of an open machine. Every method throws {@link MachineFailure}. */
@@ -14,17 +16,26 @@ final class MachineStore {
     private final DurableStore store;
     private final MachineCalls calls;
     private final StoreKeeper keeper;
+    private final @Nullable StoreState keyed;
     private Summary last;
 
     private MachineStore(DurableStore store, MachineSource source) {
         this.store = store;
         this.calls = source.calls();
         this.keeper = source.keeper();
+        this.keyed = calls.reading("KeyedStore.state", () -> Optional.ofNullable(StoreState.of(store)))
+                .orElse(null);
         this.last = summary();
+        if (keyed != null) {
+            keyed.commit();
+            keyed.checkWritesWith(() -> calls.checkWrite("the durable store was written"));
+            calls.watch(keyed);
+        }
     }
 
     /** Brings the store of a machine that is not open yet to {@code state}. Null if it has none. */
     static @Nullable MachineStore open(MachineSource source, StateMachine machine, long index, View state) {
+        source.calls().watch(null);
         Summary recorded = StoreRecord.read(state);
         DurableStore store = source.storeOf(machine);
         source.calls().reading("durableStore", () -> {
@@ -37,6 +48,12 @@ final class MachineStore {
             return true;
         });
         return store == null ? null : new MachineStore(store, source);
+    }
+
+    /** Null unless it is a {@link io.concordat.api.KeyedStore}. */
+    @Nullable
+    StoreState keyed() {
+        return keyed;
     }
 
     /** Members open a machine at different indexes, so a write there would make them differ. */
@@ -54,6 +71,9 @@ final class MachineStore {
     void record(KeyedState state) {
         last = summary();
         StoreRecord.write(state, last);
+        if (keyed != null) {
+            keyed.commit();
+        }
     }
 
     void save(long index) {

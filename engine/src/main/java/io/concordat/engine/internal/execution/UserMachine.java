@@ -5,8 +5,9 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.state.FrozenState;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.engine.internal.store.StoreState;
 import io.concordat.error.ErrorCode;
 import java.io.InputStream;
 import java.util.Collections;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * back, its events are dropped, and a new machine is opened, unless the old one can undo the changes of its fields. The
  * same exception occurs on all replicas.
  *
- * <p>Two cases stop the replica instead: errors that may occur on one replica only (out of memory, a missing class),
- * and a machine with a structure or a durable store of its own, which cannot be rolled back.
+ * <p>Two cases stop the replica instead: errors that may occur on one replica only (out of memory, a missing class,
+ * the disk of a store), and a machine with a structure or a kind of store that cannot be rolled back.
  */
 public final class UserMachine {
     private static final int MAX_FIGURES = 1_000;
@@ -39,6 +40,7 @@ public final class UserMachine {
     private final CurrentCommand moment;
     private final ChangeRecorder changes;
     private final @Nullable MachineStore store;
+    private final Rollback rollback;
     private StateQuota quota;
     private StateMachine machine;
     private boolean checkingDeadlines;
@@ -48,7 +50,6 @@ public final class UserMachine {
     UserMachine(
             MachineSource source, MerkleState state, CurrentCommand moment, StateQuota quota, ChangeRecorder changes) {
         this.calls = source.calls();
-        this.opener = new MachineOpener(source, state);
         this.state = state;
         this.moment = moment;
         this.quota = quota;
@@ -56,9 +57,13 @@ public final class UserMachine {
         calls.follow(moment.revision(), moment::index);
         StateMachine first = source.create();
         this.store = MachineStore.open(source, first, moment.index(), state);
+        StoreState keyed = store == null ? null : store.keyed();
+        this.opener = new MachineOpener(source, state, keyed);
+        this.rollback = new Rollback(state, OldEpochRules.undoesNoStore(moment.revision()) ? null : keyed);
         this.machine = opener.open(first, moment.index() == 0 || source.newRules());
         if (store != null) {
             store.opened(machine);
+            opener.warnOfLeftEntries(moment.index());
         }
         moment.drop();
         followSkippedTime();
@@ -102,6 +107,7 @@ public final class UserMachine {
 
     /** The whole batch was rolled back. */
     void reverted(StateQuota before) {
+        rollback.undoStoreTo(0);
         quota = before;
         machine = opener.replace(machine, false, moment.index());
         moment.drop();
@@ -139,7 +145,7 @@ public final class UserMachine {
     /** Only a machine with a structure of its own has a reason to override {@code freeze}, and so to fail in it. */
     boolean hasOwnStructure() {
         try {
-            return store != null || freeze() != null;
+            return store == null ? freeze() != null : !rollback.coversStore();
         } catch (MachineFailure e) {
             return true;
         }
@@ -147,6 +153,8 @@ public final class UserMachine {
 
     /** A bounded copy, because other threads read it. Empty when the machine fails. */
     SortedMap<String, Long> metrics() {
+        // This is called regularly, so a failure that only a reader has met stops even an idle member.
+        calls.checkStore();
         try {
             return calls.reading("metrics", () -> copyOf(machine.metrics()));
         } catch (MachineFailure e) {
@@ -195,6 +203,10 @@ public final class UserMachine {
 
     /** As {@link StateMachine#isFast}; false when the machine throws. A guard for each would cost more than it asks. */
     boolean areFast(List<Bytes> requests) {
+        if (store != null && store.keyed() != null) {
+            // A read or a stalled write would hold up a thread of the network.
+            return false;
+        }
         try {
             return calls.reading("isFast", () -> {
                 for (Bytes request : requests) {
@@ -226,30 +238,30 @@ public final class UserMachine {
      * @param keepWrites for the calls before the timers of a batch. Stored logs were executed with their writes
      */
     OptionalLong nextDeadline(boolean keepWrites) {
-        state.mark();
+        rollback.mark();
         try {
             long deadline = keepWrites ? calls.writing("nextDeadline", machine::nextDeadline) : tryDeadline();
             return OptionalLong.of(
                     deadline <= 0 || deadline == Long.MAX_VALUE ? deadline : deadline - moment.skippedNanos());
         } catch (MachineFailure e) {
             e.rethrowIfLocal();
-            if (store != null) {
+            if (store != null && !rollback.coversStore()) {
                 // The disk may have failed here alone, and the other replicas would run the timer.
                 throw new ApplyFailedException("the search for a timer", moment.index(), e);
             }
-            state.undo();
+            rollback.undo();
             calls.report(e, moment.index(), "No timer of this group runs while that call fails.");
             return OptionalLong.empty();
         }
     }
 
     private long tryDeadline() {
-        FrozenState before = state.freeze();
+        Rollback.Point before = rollback.point();
         int events = moment.events();
         try {
             return calls.writing("nextDeadline", machine::nextDeadline);
         } finally {
-            if (state.revertTo(before)) {
+            if (rollback.revertTo(before)) {
                 calls.warn("nextDeadline() has written to the state. The write is undone; move it to expire().");
             }
             moment.dropAfter(events);
@@ -270,7 +282,7 @@ public final class UserMachine {
         }
         boolean checksDeadline = checkingDeadlines && nextDeadline(false).isPresent();
         moment.command(session.id(), number, command);
-        state.mark();
+        rollback.mark();
         long before = quota.size();
         try {
             Bytes reply = calls.writing("apply", () -> machine.apply(moment));
@@ -381,7 +393,7 @@ public final class UserMachine {
 
     /** The group's own calls may always add to the state. Returns false when the call has failed and was undone. */
     private boolean withoutCommand(String method, Supplier<String> what, Runnable call) {
-        state.mark();
+        rollback.mark();
         long before = quota.size();
         try {
             calls.writing(method, () -> {
@@ -403,7 +415,7 @@ public final class UserMachine {
     /** Changes of a machine's own structure cannot be seen. The answer is kept, because {@code freeze} may copy it. */
     private boolean mayHaveChanged() {
         hadOwnStructure = hadOwnStructure || hasOwnStructure();
-        return hadOwnStructure || state.changedSinceMark();
+        return hadOwnStructure || rollback.changedSinceMark();
     }
 
     /**
@@ -429,11 +441,11 @@ public final class UserMachine {
     }
 
     private void undo(boolean derived) {
-        state.undo();
+        rollback.undo();
         moment.drop();
         if (derived && !staysInUse()) {
             machine = opener.replace(machine, true, moment.index());
-            if (state.changedSinceMark()) {
+            if (rollback.changedSinceMark()) {
                 changes.addUnlisted();
                 calls.warn("open() has written to the state after a failed call, on all replicas. To store first"
                         + " values only once, store a marker with them that no command removes.");

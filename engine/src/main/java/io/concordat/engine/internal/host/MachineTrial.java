@@ -18,8 +18,10 @@ import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.replica.Replica;
 import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.engine.internal.state.FingerprintRule;
+import io.concordat.engine.internal.store.StoreState;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import java.io.IOError;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -104,7 +106,7 @@ final class MachineTrial {
                         tried.complete(null);
                     } catch (StartRefused e) {
                         tried.completeExceptionally(e);
-                    } catch (IOException | RuntimeException | LinkageError | AssertionError e) {
+                    } catch (IOException | RuntimeException | LinkageError | AssertionError | IOError e) {
                         String what = before == null ? " cannot begin: " : " cannot continue on its state: ";
                         tried.completeExceptionally(
                                 new StartRefused(ErrorCode.USAGE, "group " + group.name() + what + Thrown.describe(e)));
@@ -165,8 +167,12 @@ final class MachineTrial {
         StoreCheckpoints checkpoints = replica.context.store().checkpoints();
         DurableStore store = group.services().isEmpty() || checkpoints.inUse() ? machines.store() : null;
         if (store != null || checkpoints.inUse()) {
-            // A store has one working state, so no second machine can be opened on it.
             checkpoints.requireContinuation(store);
+            // A store has one working state, so a second machine is opened only on one that can refuse its writes.
+            StoreState keyed = StoreState.of(store);
+            if (keyed != null && changed && !machines.isOneObject()) {
+                machines.tryOpen(frozen.view(), keyed);
+            }
         } else if (!changed && machines.isOneObject()) {
             // A machine that was passed as one object must not be opened while it runs.
             long unused = frozen.ownFingerprint(FingerprintRule.PRESENT);

@@ -39,6 +39,11 @@ public enum OldEpochRules implements FourthRevisionRules {
         return revision < 7;
     }
 
+    /** Whether an exception stops the replica even if the machine's store could undo the writes. */
+    public static boolean undoesNoStore(int revision) {
+        return revision < 7;
+    }
+
     /** Members that know only revision 3 can enter an epoch with its base, but with no later snapshot. */
     public static boolean needsBase(int revision) {
         return revision < 4;

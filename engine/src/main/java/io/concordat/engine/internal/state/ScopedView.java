@@ -7,7 +7,7 @@ import io.concordat.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a view under one prefix. As thread-safe as what it looks at. */
-class ScopedView implements View {
+public class ScopedView implements View {
     final Bytes scope;
     private final View whole;
 
@@ -48,10 +48,10 @@ class ScopedView implements View {
     }
 
     /** The part of a state under one prefix. A scope of a scope goes straight to the whole, so depth costs nothing. */
-    static final class ScopedState extends ScopedView implements KeyedState {
+    public static final class ScopedState extends ScopedView implements KeyedState {
         private final KeyedState whole;
 
-        ScopedState(KeyedState whole, Bytes scope) {
+        public ScopedState(KeyedState whole, Bytes scope) {
             super(whole, scope);
             this.whole = whole;
         }

@@ -25,6 +25,7 @@ import io.concordat.simulation.internal.cpu.MachineTime;
 import io.concordat.simulation.internal.disk.OpenDisk;
 import io.concordat.simulation.internal.disk.SimulatedDisk;
 import io.concordat.simulation.internal.invariants.DiskImage;
+import io.concordat.simulation.internal.machines.SimulatedKeyedStore;
 import io.concordat.simulation.internal.monitor.ReplicaMonitor;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.ProcessCpu;
@@ -137,6 +138,14 @@ public final class SimulatedNode {
         return perMember == null
                 ? world.plan.workload.machine()
                 : machines.computeIfAbsent(group, same -> perMember.get());
+    }
+
+    /** That of group 0, if the seed has such stores. */
+    public Optional<SimulatedKeyedStore> keyedStore() {
+        Supplier<StateMachine> ofGroup = machines.get(SimulatedWorld.GROUP);
+        return ofGroup != null && ofGroup.get().durableStore() instanceof SimulatedKeyedStore store
+                ? Optional.of(store)
+                : Optional.empty();
     }
 
     public ReplicaMonitor monitor(int group) {

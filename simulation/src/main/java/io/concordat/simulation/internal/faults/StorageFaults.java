@@ -6,6 +6,7 @@ import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.disk.DiskFaults;
 import io.concordat.simulation.internal.disk.SimulatedDisk;
+import io.concordat.simulation.internal.machines.SimulatedKeyedStore;
 import io.concordat.simulation.internal.time.Incarnation;
 import java.util.List;
 import java.util.TreeMap;
@@ -71,7 +72,13 @@ final class StorageFaults {
             }
             case FAILED_SYNC -> {
                 node.expectFailure();
-                faults.failNextSync = true;
+                SimulatedKeyedStore store = node.keyedStore().orElse(null);
+                if (store != null && random.chance(0.5)) {
+                    store.failWrites(true);
+                    context.later(500, 2_000, () -> store.failWrites(false));
+                } else {
+                    faults.failNextSync = true;
+                }
             }
             default -> throw new IllegalArgumentException(kind + " is not a fault of a disk");
         }

@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.machines;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param rows how many there can be
  * @param meanBytes of a value
  * @param filled whether all rows exist before the first command
- * @param failing the share of its commands that throw after they have written. Only keyed state can undo that
+ * @param failing the share of its commands that throw after they have written. Only keyed homes can undo that
  * @param stateBytes the bound of the group's state
  */
 public record Table(Home home, int rows, int meanBytes, boolean filled, double failing, long stateBytes) {
@@ -20,7 +21,13 @@ public record Table(Home home, int rows, int meanBytes, boolean filled, double f
     public enum Home {
         KEYED_STATE,
         OWN_STRUCTURE,
-        DURABLE_STORE
+        DURABLE_STORE,
+        KEYED_STORE
+    }
+
+    /** Whether commands may throw under this engine revision without stopping the replicas. */
+    boolean failsIn(int revision) {
+        return failing > 0 && !(home == Home.KEYED_STORE && OldEpochRules.undoesNoStore(revision));
     }
 
     /** The same bytes for the same {@code seed}. */

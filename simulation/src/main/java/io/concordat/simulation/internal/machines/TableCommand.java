@@ -69,7 +69,7 @@ record TableCommand(int flags, int first, int count, long seed) {
     }
 
     /** A hostile client may have changed any field. */
-    Bytes run(Table table, Rows rows) {
+    Bytes run(Table table, Rows rows, int revision) {
         long found = 0;
         for (int i = 0; i < Math.min(count, MOST_ROWS); i++) {
             int row = Math.floorMod(first + i, table.rows());
@@ -79,7 +79,7 @@ record TableCommand(int flags, int first, int count, long seed) {
                 found += rows.count(Math.max(0, row - MOST_ROWS), row + MOST_ROWS);
             }
         }
-        if (has(FAILS) && table.failing() > 0) {
+        if (has(FAILS) && table.failsIn(revision)) {
             throw new IntendedFailure();
         }
         return new ByteWriter(8).u64(found).toBytes();

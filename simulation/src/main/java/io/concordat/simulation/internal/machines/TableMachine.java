@@ -4,6 +4,7 @@ import io.concordat.api.Command;
 import io.concordat.api.DurableStore;
 import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
+import io.concordat.api.KeyedStore;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
@@ -20,18 +21,18 @@ final class TableMachine implements StateMachine {
 
     private final Table table;
     private final StateMachine other;
-    private final @Nullable RowStore store;
+    private final @Nullable DurableStore store;
     private final RowMap own = new RowMap();
     private Rows rows;
 
     /** Null if the last command went to the other machine. */
     private @Nullable TableCommand last;
 
-    TableMachine(Table table, StateMachine other, @Nullable RowStore store) {
+    TableMachine(Table table, StateMachine other, @Nullable DurableStore store) {
         this.table = table;
         this.other = other;
         this.store = store;
-        this.rows = store == null ? own : store.rows;
+        this.rows = store instanceof RowStore plain ? plain.rows : own;
     }
 
     @Override
@@ -39,6 +40,8 @@ final class TableMachine implements StateMachine {
         other.open(state.scoped(OTHER));
         if (table.home() == Table.Home.KEYED_STATE) {
             rows = new KeyedRows(state.scoped(ROWS));
+        } else if (store instanceof KeyedStore keyed) {
+            rows = new KeyedRows(keyed.state().scoped(ROWS));
         }
         if (table.filled() && state.get(FILLED) == null) {
             state.put(FILLED, Bytes.EMPTY);
@@ -52,7 +55,7 @@ final class TableMachine implements StateMachine {
     public Bytes apply(Command command) {
         TableCommand decoded = TableCommand.decode(command.bytes());
         last = decoded;
-        return decoded == null ? other.apply(command) : decoded.run(table, rows);
+        return decoded == null ? other.apply(command) : decoded.run(table, rows, command.revision());
     }
 
     @Override

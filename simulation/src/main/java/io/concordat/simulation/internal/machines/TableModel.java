@@ -1,6 +1,7 @@
 package io.concordat.simulation.internal.machines;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Revisions;
 import io.concordat.simulation.Workload;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,8 @@ final class TableModel implements Workload.Model {
             return other.reply(position, command, replied);
         }
         long before = growth;
-        Bytes reply = decoded.run(table, new RowsAt(position));
+        // The model is not told the revision, and in the oldest one the fewest commands fail.
+        Bytes reply = decoded.run(table, new RowsAt(position), Revisions.OLDEST);
         if (growth > before && growth > table.stateBytes()) {
             throw new AssertionError("the table grows to " + growth + " bytes in a state of " + table.stateBytes());
         }

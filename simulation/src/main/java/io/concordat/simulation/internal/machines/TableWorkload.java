@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.machines;
 
+import io.concordat.api.DurableStore;
 import io.concordat.api.StateMachine;
 import io.concordat.simulation.Workload;
 import java.util.function.Supplier;
@@ -23,7 +24,12 @@ public record TableWorkload(Table table, Workload other) {
 
     /** These machines share a durable store, if the table is in one. */
     public Supplier<StateMachine> machinesOfOneMember() {
-        RowStore store = table.home() == Table.Home.DURABLE_STORE ? new RowStore() : null;
+        DurableStore store =
+                switch (table.home()) {
+                    case DURABLE_STORE -> new RowStore();
+                    case KEYED_STORE -> new SimulatedKeyedStore();
+                    case KEYED_STATE, OWN_STRUCTURE -> null;
+                };
         return () -> new TableMachine(table, other.machine().get(), store);
     }
 }

@@ -78,8 +78,10 @@ public final class SeededMix {
         } else if (percent < 42) {
             add(new Table(Home.KEYED_STATE, 300, 16, random.chance(0.5), 0.2, UNBOUNDED));
         } else {
-            if (percent < 74) {
+            if (percent < 66) {
                 add(new Table(percent < 58 ? Home.OWN_STRUCTURE : Home.DURABLE_STORE, 24, 16, false, 0, UNBOUNDED));
+            } else if (percent < 74) {
+                add(new Table(Home.KEYED_STORE, 24, 16, false, 0.2, UNBOUNDED));
             }
             if (random.chance(0.4)) {
                 slowSnapshots();

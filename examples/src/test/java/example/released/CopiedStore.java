@@ -1,4 +1,4 @@
-package example;
+package example.released;
 
 import io.concordat.api.DurableStore;
 import io.concordat.api.StoreDigest;
@@ -29,14 +29,14 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
 /**
- * A map of bytes in RocksDB, as the durable store of a state machine.
+ * The example that programs copied up to release 0.6. Only its name has changed, and nothing else may.
  *
  * <p>The directory holds {@code working}, {@code checkpoints/NAME} and {@code scratch}. A checkpoint shares its table
  * files with the working database by hard links. It is built in {@code scratch} and renamed, so it is whole or absent.
  *
  * <p>A call of a closed database crashes the JVM. So the working database is used, replaced and closed under one lock.
  */
-public final class RocksDbStore implements DurableStore, Closeable {
+public final class CopiedStore implements DurableStore, Closeable {
     /** Of a key or a value. */
     public static final int MAX_BYTES = 8 << 20;
 
@@ -68,7 +68,7 @@ public final class RocksDbStore implements DurableStore, Closeable {
     private boolean usedByNode;
 
     /** Empty until the node reverts it to a checkpoint. {@code place} is new, empty or such a store. */
-    public RocksDbStore(Path place) throws IOException {
+    public CopiedStore(Path place) throws IOException {
         this.directory = Files.createDirectories(place).toRealPath();
         this.working = directory.resolve("working");
         this.checkpoints = directory.resolve("checkpoints");

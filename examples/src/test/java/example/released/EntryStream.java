@@ -1,4 +1,4 @@
-package example;
+package example.released;
 
 import io.concordat.bytes.Bytes;
 import java.io.DataInputStream;
@@ -45,7 +45,7 @@ final class EntryStream extends InputStream {
     }
 
     private static Bytes field(DataInputStream in, int length) throws IOException {
-        if (length < 0 || length > RocksDbStore.MAX_BYTES) {
+        if (length < 0 || length > CopiedStore.MAX_BYTES) {
             throw new IOException("a key or value of " + length + " bytes");
         }
         byte[] field = new byte[length];

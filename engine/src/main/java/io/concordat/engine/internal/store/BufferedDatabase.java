@@ -1,0 +1,151 @@
+package io.concordat.engine.internal.store;
+
+import io.concordat.bytes.Bytes;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An open database, with the entries that the present batch has read or written. A key costs one read of the database,
+ * and one write and change of the digest, however often the batch uses it. Not thread-safe.
+ */
+final class BufferedDatabase {
+    private static final int WRITTEN_BYTES = 2 << 20;
+
+    /** Small, because each of many groups keeps so much after its queries. */
+    private static final int READ_BYTES = 16 << 10;
+
+    final FailureLatch latch = new FailureLatch();
+
+    private final StoreDatabase database;
+    private final StoreTotals totals;
+    private final UndoJournal journal;
+    private Map<Bytes, Values> buffer = new LinkedHashMap<>();
+    private long bytes;
+    private boolean written;
+
+    /** Of one key; null where it is absent. */
+    private static final class Values {
+        final @Nullable Bytes stored;
+
+        @Nullable
+        Bytes present;
+
+        Values(@Nullable Bytes stored) {
+            this.stored = stored;
+            this.present = stored;
+        }
+    }
+
+    BufferedDatabase(StoreDatabase database, StoreTotals totals) {
+        this.database = database;
+        this.totals = totals;
+        this.journal = new UndoJournal(database);
+    }
+
+    @Nullable
+    Bytes get(Bytes key) {
+        Bytes value = latch.reading(() -> values(key)).present;
+        flushIfFull();
+        return value;
+    }
+
+    /** A null value removes the key. Returns whether that has changed anything. */
+    boolean set(Bytes key, @Nullable Bytes value) {
+        return latch.changing(() -> {
+            Values values = values(key);
+            if (Objects.equals(values.present, value)) {
+                flushIfFull();
+                return false;
+            }
+            journal.push(copy(key), values.present);
+            assign(values, value);
+            return true;
+        });
+    }
+
+    private Values values(Bytes key) throws IOException {
+        Values values = buffer.get(key);
+        if (values == null) {
+            values = new Values(database.get(key));
+            buffer.put(copy(key), values);
+            bytes += UndoJournal.heapBytes(key, values.stored);
+        }
+        return values;
+    }
+
+    private void assign(Values values, @Nullable Bytes value) {
+        values.present = value == null ? null : copy(value);
+        bytes += value == null ? 0 : value.length();
+        written = true;
+        flushIfFull();
+    }
+
+    /** The caller may reuse its array, and a slice would keep all of it. */
+    private static Bytes copy(Bytes bytes) {
+        return Bytes.wrap(bytes.toArray());
+    }
+
+    long position() {
+        return journal.size();
+    }
+
+    void undoTo(long position) {
+        latch.changing(() -> {
+            while (journal.size() > position) {
+                UndoJournal.Replaced last = journal.pop();
+                assign(values(last.key()), last.value());
+            }
+            return true;
+        });
+    }
+
+    void commit() {
+        latch.changing(() -> {
+            journal.clear();
+            return true;
+        });
+    }
+
+    PagedView snapshot() {
+        flush();
+        return new PagedView(latch.reading(database::snapshot), latch);
+    }
+
+    StoreTotals totals() {
+        flush();
+        return latch.reading(() -> totals);
+    }
+
+    private void flushIfFull() {
+        if (bytes > (written ? WRITTEN_BYTES : READ_BYTES)) {
+            flush();
+        }
+    }
+
+    private void flush() {
+        if (written) {
+            latch.changing(() -> {
+                Map<Bytes, @Nullable Bytes> changes = new LinkedHashMap<>(2 * buffer.size());
+                buffer.forEach((key, values) -> {
+                    if (!Objects.equals(values.stored, values.present)) {
+                        totals.change(key, values.stored, values.present);
+                        changes.put(key, values.present);
+                    }
+                });
+                database.write(changes);
+                return true;
+            });
+        }
+        buffer = new LinkedHashMap<>();
+        bytes = 0;
+        written = false;
+    }
+
+    void close(String reason) {
+        latch.fail(new IOException(reason));
+        database.close();
+    }
+}

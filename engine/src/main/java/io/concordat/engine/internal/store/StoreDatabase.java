@@ -1,0 +1,22 @@
+package io.concordat.engine.internal.store;
+
+import io.concordat.bytes.Bytes;
+import java.io.IOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link StoreState} needs of a disk. Nothing here has to survive a crash. */
+public interface StoreDatabase extends EntrySource {
+    /** A null value removes its key. */
+    void write(Map<Bytes, @Nullable Bytes> changes) throws IOException;
+
+    /** The present entries, which later writes do not change. */
+    EntrySource snapshot() throws IOException;
+
+    /** Keeps a part of the {@link UndoJournal}, apart from the entries. */
+    void writeJournal(int part, Bytes content) throws IOException;
+
+    Bytes readJournal(int part) throws IOException;
+
+    void deleteJournal(int part) throws IOException;
+}

@@ -1,0 +1,182 @@
+package io.concordat.engine.internal.store;
+
+import io.concordat.api.DurableStore;
+import io.concordat.api.DurableStore.Summary;
+import io.concordat.api.KeyRange;
+import io.concordat.api.KeyedState;
+import io.concordat.api.KeyedStore;
+import io.concordat.api.View;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.state.ScopedView.ScopedState;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The working state of a {@link KeyedStore}. It outlasts its databases, each of which begins as a copy of a checkpoint.
+ * Thread-safe. After a failure of the database, every access throws {@link java.io.UncheckedIOException}.
+ */
+public final class StoreState implements KeyedState {
+
+    /** By thread, because the trial of a new version opens its machine while the old one runs. */
+    private final Map<Thread, Opening> openings = new ConcurrentHashMap<>();
+
+    private volatile BufferedDatabase database;
+
+    // Without a node there are no checkpoints, so the next start would lose the data.
+    private volatile Runnable writeCheck = () -> {
+        throw new IllegalStateException("no node uses this store: return it from StateMachine.durableStore()");
+    };
+
+    private record Opening(KeyedState watched, SortedSet<Bytes> scopes) {}
+
+    /** Opens the copy of a checkpoint. */
+    public interface Replacement {
+        StoreDatabase open() throws IOException;
+    }
+
+    public StoreState(StoreDatabase empty) {
+        this.database = new BufferedDatabase(empty, new StoreTotals());
+    }
+
+    /** Null for other kinds of stores. */
+    public static @Nullable StoreState of(@Nullable DurableStore store) {
+        return store instanceof KeyedStore keyed && keyed.state() instanceof StoreState state ? state : null;
+    }
+
+    /** {@code check} runs before each write, and throws to refuse it. */
+    public void checkWritesWith(Runnable check) {
+        writeCheck = check;
+    }
+
+    /**
+     * Runs a machine's {@code open}, which must not write, because members open machines at different indexes.
+     *
+     * @param watch wraps the state from which the machine's maps get their scopes
+     * @return the prefixes of those scopes
+     */
+    public SortedSet<Bytes> opening(UnaryOperator<KeyedState> watch, Runnable open) {
+        Thread thread = Thread.currentThread();
+        Opening outer = openings.get(thread);
+        Opening base = outer == null ? new Opening(new ScopedState(this, Bytes.EMPTY), new TreeSet<>()) : outer;
+        openings.put(thread, new Opening(watch.apply(base.watched()), base.scopes()));
+        try {
+            open.run();
+            return base.scopes();
+        } finally {
+            openings.compute(thread, (same, inner) -> outer);
+        }
+    }
+
+    @Override
+    public KeyedState scoped(Bytes prefix) {
+        Opening opening = openings.get(Thread.currentThread());
+        if (opening == null) {
+            return new ScopedState(this, prefix);
+        }
+        opening.scopes().add(prefix);
+        return opening.watched().scoped(prefix);
+    }
+
+    @Override
+    public synchronized @Nullable Bytes get(Bytes key) {
+        return database.get(key);
+    }
+
+    @Override
+    public void put(Bytes key, Bytes value) {
+        int longest = Math.max(key.length(), value.length());
+        if (longest > StoreContent.MAX_BYTES) {
+            throw new IllegalArgumentException("a key or value in the store has at most " + StoreContent.MAX_BYTES
+                    + " bytes, not " + longest + ": divide it among several entries");
+        }
+        write(key, value);
+    }
+
+    @Override
+    public boolean remove(Bytes key) {
+        return write(Objects.requireNonNull(key, "key"), null);
+    }
+
+    private boolean write(Bytes key, @Nullable Bytes value) {
+        if (!openings.isEmpty() && openings.containsKey(Thread.currentThread())) {
+            throw new IllegalArgumentException(
+                    "open() must not write to the durable store: store or move the values by commands");
+        }
+        writeCheck.run();
+        synchronized (this) {
+            return database.set(key, value);
+        }
+    }
+
+    @Override
+    public void scan(Bytes prefix, Bytes from, Visitor visitor) {
+        scan(KeyRange.prefix(prefix).from(from), visitor);
+    }
+
+    @Override
+    public void scan(KeyRange range, Visitor visitor) {
+        try (PagedView view = snapshot()) {
+            view.scan(range, visitor);
+        }
+    }
+
+    @Override
+    public View freeze() {
+        return snapshot().closedWhenUnreachable();
+    }
+
+    private synchronized PagedView snapshot() {
+        return database.snapshot();
+    }
+
+    /** The number of changes since the last {@link #commit}. */
+    public synchronized long position() {
+        return database.position();
+    }
+
+    /** Takes back the changes after that {@link #position}. */
+    public synchronized void undoTo(long position) {
+        database.undoTo(position);
+    }
+
+    /** The changes so far will not be undone. */
+    public synchronized void commit() {
+        database.commit();
+    }
+
+    public synchronized Summary summary() {
+        return database.totals().summary();
+    }
+
+    /** Writes what is buffered to the database, and returns its {@linkplain StoreTotals#encode totals}. */
+    public synchronized Bytes flush() {
+        return database.totals().encode();
+    }
+
+    /** Why this state cannot be used until it is replaced; null if it can. */
+    public @Nullable Throwable failure() {
+        if (database.latch.failure() == null) {
+            return null;
+        }
+        // A replacement may be under way.
+        synchronized (this) {
+            return database.latch.failure();
+        }
+    }
+
+    /** Closes the database, with its frozen views, and continues on the next one. */
+    public synchronized void replace(StoreTotals totals, Replacement next) throws IOException {
+        database.close("a snapshot has replaced this state of the store: use a view that was frozen after it");
+        database = new BufferedDatabase(next.open(), totals);
+    }
+
+    public synchronized void close() {
+        database.close("the store is closed: close it only after its node and its readers");
+    }
+}

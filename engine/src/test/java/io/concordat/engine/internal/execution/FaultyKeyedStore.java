@@ -1,0 +1,100 @@
+package io.concordat.engine.internal.execution;
+
+import io.concordat.api.DurableStore.Summary;
+import io.concordat.api.KeyRange;
+import io.concordat.api.KeyedState;
+import io.concordat.api.KeyedStore;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.store.EntrySource;
+import io.concordat.engine.internal.store.StoreDatabase;
+import io.concordat.engine.internal.store.StoreState;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A keyed store in memory, for one start without snapshots or scans. One key cannot be read. */
+final class FaultyKeyedStore implements KeyedStore, StoreDatabase {
+    static final Bytes DAMAGED = Bytes.utf8("damaged");
+
+    private final Map<Bytes, Bytes> entries = new HashMap<>();
+    private final StoreState state = new StoreState(this);
+
+    @Override
+    public Bytes get(Bytes key) throws IOException {
+        if (key.equals(DAMAGED)) {
+            throw new IOException("a bad sector");
+        }
+        return entries.get(key);
+    }
+
+    @Override
+    public void write(Map<Bytes, Bytes> changes) {
+        entries.putAll(changes);
+    }
+
+    @Override
+    public KeyedState state() {
+        return state;
+    }
+
+    @Override
+    public Summary summary() {
+        return state.summary();
+    }
+
+    @Override
+    public List<String> checkpoints() {
+        return List.of();
+    }
+
+    @Override
+    public void save(String checkpoint) {}
+
+    @Override
+    public void revert(String checkpoint) {}
+
+    @Override
+    public void close() {}
+
+    @Override
+    public InputStream read(String checkpoint) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Summary receive(String checkpoint, InputStream content) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void delete(String checkpoint) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<Map.Entry<Bytes, Bytes>> page(KeyRange range) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public EntrySource snapshot() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void writeJournal(int part, Bytes content) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Bytes readJournal(int part) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void deleteJournal(int part) {
+        throw new UnsupportedOperationException();
+    }
+}

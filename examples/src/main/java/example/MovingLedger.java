@@ -1,0 +1,84 @@
+package example;
+
+import io.concordat.api.Codec;
+import io.concordat.api.Command;
+import io.concordat.api.DurableStore;
+import io.concordat.api.KeyRange;
+import io.concordat.api.KeyedState;
+import io.concordat.api.KeyedStore;
+import io.concordat.api.Query;
+import io.concordat.api.StateMap;
+import io.concordat.api.TypedStateMachine;
+import io.concordat.records.RecordCodec;
+
+/** Version 2 of a ledger whose version 1 kept its balances in the heap. Its commands move them to a store. */
+public final class MovingLedger extends TypedStateMachine<MovingLedger.Request, Long> {
+    public sealed interface Request {}
+
+    /** Replies with the balance. As a query it adds nothing. */
+    public record Add(String account, long amount) implements Request {}
+
+    /** Moves some accounts, and replies how many are left. Submit it until that is 0. */
+    public record Move() implements Request {}
+
+    public static final Codec.Pair<Request, Long> CODEC = RecordCodec.pair(Request.class, Long.class);
+
+    /** Other commands wait while these are moved. */
+    private static final int ACCOUNTS_PER_MOVE = 1_000;
+
+    private final KeyedStore store;
+    private StateMap<Long> inHeap;
+    private StateMap<Long> balances;
+
+    @SuppressWarnings("NullAway.Init") // open() is called first
+    public MovingLedger(KeyedStore store) {
+        super(CODEC);
+        this.store = store;
+    }
+
+    @Override
+    public String version() {
+        return "2";
+    }
+
+    @Override
+    public DurableStore durableStore() {
+        return store;
+    }
+
+    @Override
+    public void open(KeyedState state) {
+        inHeap = new StateMap<>(state, "balances", RecordCodec.of(Long.class));
+        balances = new StateMap<>(store.state(), "balances", RecordCodec.of(Long.class));
+    }
+
+    @Override
+    protected Long execute(Request request, Command context) {
+        if (request instanceof Add add) {
+            put(add.account(), Math.addExact(balance(add.account()), add.amount()));
+        } else {
+            inHeap.forEach(KeyRange.all().limit(ACCOUNTS_PER_MOVE), this::put);
+        }
+        return reply(request);
+    }
+
+    @Override
+    protected Long answer(Request request, Query context) {
+        return reply(request);
+    }
+
+    private long reply(Request request) {
+        return request instanceof Add add ? balance(add.account()) : inHeap.count(KeyRange.all());
+    }
+
+    private long balance(String account) {
+        Long unmoved = inHeap.get(account);
+        return unmoved == null ? balances.getOrDefault(account, 0L) : unmoved;
+    }
+
+    /** An account is in only one place, so a move never overwrites a newer balance. */
+    private void put(String account, long balance) {
+        balances.put(account, balance);
+        inHeap.remove(account);
+    }
+}

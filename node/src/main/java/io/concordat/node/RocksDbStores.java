@@ -1,0 +1,71 @@
+package io.concordat.node;
+
+import java.io.Closeable;
+import java.io.IOError;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The stores of one member's groups, each in a subdirectory with the name of its group. A store is opened on demand,
+ * and deleted when its group is removed. Close this after the node. Thread-safe.
+ */
+public final class RocksDbStores implements Closeable {
+    private final Path directory;
+    private final Map<String, RocksDbStore> open = new ConcurrentHashMap<>();
+    private boolean closed;
+
+    public RocksDbStores(Path directory) {
+        this.directory = Objects.requireNonNull(directory, "directory");
+    }
+
+    /**
+     * The store of a group. Call it in the machine's {@code durableStore} and {@code open}, not in its constructor: a
+     * node also creates machines that belong to no group.
+     *
+     * @throws IOError if the store cannot be opened, or was closed. An exception could become the result of a command
+     *     at this member alone
+     */
+    public RocksDbStore of(String group) {
+        RocksDbStore store = open.get(group);
+        try {
+            return store == null ? openOnce(group) : store;
+        } catch (IOException e) {
+            throw new IOError(e);
+        }
+    }
+
+    private synchronized RocksDbStore openOnce(String group) throws IOException {
+        if (!group.matches("[A-Za-z0-9._-]+") || group.equals(".") || group.equals("..")) {
+            throw new IllegalArgumentException("'" + group + "' is not the name of a group");
+        }
+        if (closed) {
+            throw new IOException("the stores in " + directory + " are closed: close them after the node");
+        }
+        RocksDbStore store = open.get(group);
+        if (store == null) {
+            store = new RocksDbStore(directory.resolve(group), () -> open.remove(group));
+            open.put(group, store);
+        }
+        return store;
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        closed = true;
+        IOException failure = null;
+        for (RocksDbStore store : open.values()) {
+            try {
+                store.close();
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        open.clear();
+        if (failure != null) {
+            throw failure;
+        }
+    }
+}

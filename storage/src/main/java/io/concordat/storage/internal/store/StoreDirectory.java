@@ -1,0 +1,212 @@
+package io.concordat.storage.internal.store;
+
+import io.concordat.api.DurableStore.Summary;
+import io.concordat.api.KeyedState;
+import io.concordat.api.KeyedStore;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.store.StoreContent;
+import io.concordat.engine.internal.store.StoreState;
+import io.concordat.engine.internal.store.StoreTotals;
+import io.concordat.runtime.internal.PortableFiles;
+import io.concordat.storage.DurableFiles;
+import io.concordat.storage.NativeLibrary;
+import io.concordat.storage.NativePath;
+import io.concordat.storage.internal.store.RocksDatabase.Mode;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A store's directory, with {@code working}, {@code checkpoints/NAME} and {@code scratch}. A checkpoint shares its
+ * tables with the working database by hard links. It is built in {@code scratch} and renamed, so it is whole or absent.
+ */
+public final class StoreDirectory implements KeyedStore, Closeable {
+    private static final String SUMMARY = "SUMMARY";
+
+    private final Path directory;
+    private final Path working;
+    private final Path checkpoints;
+    private final Path scratch;
+    private final NativePath nativePath;
+    private final StoreLock lock;
+    private final StoreState state;
+    private RocksDatabase database;
+
+    public StoreDirectory(Path place) throws IOException {
+        DurableFiles.createDirectories(place);
+        this.directory = place.toRealPath();
+        this.working = directory.resolve("working");
+        this.checkpoints = directory.resolve("checkpoints");
+        this.scratch = directory.resolve("scratch");
+        this.lock = new StoreLock(directory);
+        NativePath opened = null;
+        try {
+            // The mark must be durable before other files are.
+            DurableFiles.sync(directory);
+            NativeLibrary.load(directory);
+            DurableFiles.createDirectories(checkpoints);
+            DurableFiles.deleteTree(scratch);
+            Files.createDirectory(scratch);
+            DurableFiles.deleteTree(working);
+            opened = NativePath.of(directory);
+            this.nativePath = opened;
+            this.database = open(working, Mode.CREATE);
+        } catch (IOException | RuntimeException e) {
+            if (opened != null) {
+                opened.close();
+            }
+            lock.close();
+            throw e;
+        }
+        this.state = new StoreState(database);
+    }
+
+    private RocksDatabase open(Path path, Mode mode) throws IOException {
+        return new RocksDatabase(path, nativeName(path), mode);
+    }
+
+    private String nativeName(Path path) {
+        return nativePath.name() + path.getFileSystem().getSeparator() + directory.relativize(path);
+    }
+
+    private Path resolve(Path parent, String checkpoint) throws IOException {
+        lock.requireHeld();
+        if (!checkpoint.matches("[0-9a-f-]{1,100}")) {
+            throw new IOException(
+                    "a checkpoint's name has 1 to 100 hex digits and hyphens, unlike '" + checkpoint + "'");
+        }
+        return parent.resolve(checkpoint);
+    }
+
+    private Path freeScratch(String checkpoint) throws IOException {
+        Path path = resolve(scratch, checkpoint);
+        DurableFiles.deleteTree(path);
+        return path;
+    }
+
+    @Override
+    public KeyedState state() {
+        return state;
+    }
+
+    @Override
+    public Summary summary() {
+        return state.summary();
+    }
+
+    @Override
+    public synchronized void save(String checkpoint) throws IOException {
+        Path built = freeScratch(checkpoint);
+        try {
+            Bytes totals = state.flush();
+            database.checkpoint(nativeName(built));
+            publish(built, totals);
+        } finally {
+            DurableFiles.deleteTree(built);
+        }
+    }
+
+    @Override
+    public synchronized void revert(String checkpoint) throws IOException {
+        Path saved = resolve(checkpoints, checkpoint);
+        state.replace(StoreTotals.decode(Bytes.wrap(Files.readAllBytes(saved.resolve(SUMMARY)))), () -> {
+            DurableFiles.deleteTree(working);
+            Files.createDirectory(working);
+            for (Path file : list(saved)) {
+                Path copy = working.resolve(file.getFileName());
+                if (isTable(file)) {
+                    Files.createLink(copy, file);
+                } else {
+                    Files.copy(file, copy);
+                }
+            }
+            database = open(working, Mode.CONTINUE);
+            return database;
+        });
+    }
+
+    @Override
+    public InputStream read(String checkpoint) throws IOException {
+        return new StoreContent(open(resolve(checkpoints, checkpoint), Mode.READ));
+    }
+
+    @Override
+    public Summary receive(String checkpoint, InputStream content) throws IOException {
+        Path built = freeScratch(checkpoint);
+        try {
+            StoreTotals totals;
+            try (RocksDatabase received = open(built, Mode.CREATE)) {
+                totals = StoreContent.copy(content, received);
+                received.flush();
+            }
+            publish(built, totals.encode());
+            return totals.summary();
+        } finally {
+            DurableFiles.deleteTree(built);
+        }
+    }
+
+    private synchronized void publish(Path built, Bytes totals) throws IOException {
+        lock.requireHeld();
+        Files.write(built.resolve(SUMMARY), totals.toArray());
+        for (Path file : list(built)) {
+            // RocksDB has synced its tables.
+            if (!isTable(file)) {
+                DurableFiles.sync(file);
+            }
+        }
+        DurableFiles.sync(built);
+        PortableFiles.rename(built, checkpoints.resolve(built.getFileName()));
+        DurableFiles.sync(checkpoints);
+    }
+
+    @Override
+    public List<String> checkpoints() throws IOException {
+        return list(checkpoints).stream()
+                .map(each -> each.getFileName().toString())
+                .toList();
+    }
+
+    @Override
+    public void delete(String checkpoint) throws IOException {
+        Path gone = freeScratch(checkpoint);
+        PortableFiles.rename(resolve(checkpoints, checkpoint), gone);
+        DurableFiles.sync(checkpoints);
+        DurableFiles.deleteTree(gone);
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        try (lock;
+                nativePath) {
+            state.close();
+        }
+    }
+
+    /** Closes the store and deletes its directory. The mark goes last, so that a crash leaves a store that opens. */
+    public void erase() throws IOException {
+        close();
+        for (Path file : list(directory)) {
+            if (!file.endsWith(StoreLock.FILE)) {
+                DurableFiles.deleteTree(file);
+            }
+        }
+        DurableFiles.sync(directory);
+        DurableFiles.deleteTree(directory);
+    }
+
+    /** Tables never change. */
+    private static boolean isTable(Path file) {
+        return file.toString().endsWith(".sst");
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        }
+    }
+}
