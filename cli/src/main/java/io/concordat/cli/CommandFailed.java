@@ -116,6 +116,10 @@ public final class CommandFailed extends RuntimeException {
             return usage(message, "a class path with every class that its META-INF/services files name");
         } else if (e instanceof IOException) {
             return new CommandFailed(ErrorCode.STORAGE_FAILED, Causes.plain(e), "");
+        } else if (e instanceof OutOfMemoryError) {
+            long mib = Runtime.getRuntime().maxMemory() >> 20;
+            return new CommandFailed(ErrorCode.INTERNAL, "out of memory with " + mib + " MiB of heap: " + message, "")
+                    .next("Set a larger -Xmx in CONCORDAT_JAVA_OPTIONS.");
         }
         StackTraceElement[] frames = e.getStackTrace();
         return new CommandFailed(ErrorCode.INTERNAL, e + (frames.length == 0 ? "" : " at " + frames[0]), "")

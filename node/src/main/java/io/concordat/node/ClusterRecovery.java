@@ -33,6 +33,7 @@ import io.concordat.node.internal.restore.LostKeys;
 import io.concordat.node.internal.restore.OtherMembers;
 import io.concordat.node.internal.restore.SuccessorCluster;
 import io.concordat.node.internal.restore.Survivor;
+import io.concordat.node.internal.restore.WholeStateJob;
 import io.concordat.storage.StoppedDirectory;
 import java.io.IOError;
 import java.io.IOException;
@@ -58,7 +59,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The member becomes the only one of a new cluster under Raft, as after {@link ClusterRestore}. Acknowledged
  * commands that its log lacks are lost, and unacknowledged ones in it take effect. The old files are kept in the
- * directory. If the process dies meanwhile, a second run finishes the work. Not thread-safe.
+ * directory. If the process dies meanwhile, a second run finishes the work. The log is executed, so the heap must hold
+ * the states of all groups. Not thread-safe.
  */
 public final class ClusterRecovery {
     private final Path home;
@@ -145,11 +147,15 @@ public final class ClusterRecovery {
                 prepare(NodeDirectory.read(home, own), data, swap);
             }
             return swap.finish();
+        } catch (OutOfMemoryError e) {
+            throw WholeStateJob.RECOVERY.explained(e);
         } catch (MachineFailure | UserMachine.ApplyFailedException e) {
             throw new ConfigRefused(
                     ErrorCode.FAILED,
                     e.getMessage() + ". Nothing was changed",
-                    "a state machine that executes the log");
+                    e.getCause() instanceof OutOfMemoryError
+                            ? "a larger -Xmx: " + WholeStateJob.RECOVERY.reason()
+                            : "a state machine that executes the log");
         } catch (IOError e) {
             throw StorageException.failed(e.getMessage() + ". Nothing was changed", e);
         }

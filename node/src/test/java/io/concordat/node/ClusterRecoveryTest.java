@@ -267,6 +267,18 @@ class ClusterRecoveryTest {
         assertThatThrownBy(() -> recovery(unused).run()).hasMessageContaining("holds no log");
     }
 
+    @Test
+    void aFullHeapIsExplained() throws Exception {
+        stoppedWithSevenOrders();
+        ClusterRecovery recovery = recovery(home.resolve("c/node-1")).beforeStep(() -> {
+            throw new OutOfMemoryError("Java heap space");
+        });
+
+        assertThatThrownBy(recovery::run)
+                .isInstanceOf(OutOfMemoryError.class)
+                .hasMessageStartingWith("Java heap space; a recovery executes the log");
+    }
+
     private TicketCluster stoppedWithSevenOrders() throws Exception {
         try (TicketCluster cluster =
                 TicketCluster.init(home.resolve("c"), "raft", 1).startAll()) {

@@ -282,7 +282,7 @@ public final class OfflineVerify {
         boolean continued = start == null || start.boundary().index() == 0;
         for (Manifest manifest : store.manifests()) {
             try {
-                LoadedSnapshot.load(store, manifest);
+                LoadedSnapshot.verifyContent(store, manifest);
                 continued |= start != null
                         && SnapshotStart.leadsOn(
                                 start.boundary(), start.snapshot(), manifest, index -> hash(disk, group, index));

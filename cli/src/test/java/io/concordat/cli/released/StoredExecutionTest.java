@@ -130,7 +130,7 @@ class StoredExecutionTest {
         try (BackupFile backup = BackupFile.open(Sample.STORED.resolve("0.5/pbft.backup"))) {
             saved = new BackupSnapshots(backup)
                     .of(backup.configuration().groups().get(0))
-                    .load();
+                    .loadWhole();
         }
         Settings rules = EpochSettings.encode(EpochStart.PLAIN.withRevision(6), Settings.NONE);
         GroupMachine machine = open(new MerkleState(saved.view()), rules, List.of("counter"));

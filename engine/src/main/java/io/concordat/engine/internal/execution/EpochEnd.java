@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param version of the state machine that has executed the epoch
  */
 public record EpochEnd(Configuration next, SortedMap<Integer, Long> ready, String version) {
-    private static final Bytes KEY = Bytes.wrap(new byte[] {0, 'h'});
+    static final Bytes KEY = Bytes.wrap(new byte[] {0, 'h'});
 
     boolean ends(GroupContext context) {
         return next.epoch() > context.epoch();

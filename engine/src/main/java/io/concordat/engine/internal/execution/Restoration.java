@@ -7,7 +7,10 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.config.Membership;
 import io.concordat.engine.internal.state.MerkleState;
+import java.util.List;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,15 +22,21 @@ import org.jspecify.annotations.Nullable;
 public record Restoration(long floor, boolean newRules) {
     private static final Bytes KEY = Bytes.wrap(new byte[] {0, 'b'});
 
+    /** All keys that are read or put while a {@link #base} is made and written. */
+    public static NavigableSet<Bytes> keys() {
+        return new TreeSet<>(List.of(KEY, GroupFacts.CONFIGURATION_KEY, StoreRecord.KEY, EpochEnd.KEY, GroupFacts.KEY));
+    }
+
     /**
      * {@code saved} as the state at which the voters {@code first} have handed over to {@code next}. Its index becomes
      * the floor, so the new log repeats no index of the lost cluster, and a listener with such an index gets a gap.
      */
     public FrozenGroup base(FrozenGroup saved, Membership first, Configuration next) {
         MerkleState state = new MerkleState(saved.view());
+        // In the order of the keys: an excerpt takes each put at once, and must get the shape that a batch gives.
+        state.put(KEY, new ByteWriter(9).u64(floor).flag(newRules).toBytes());
         state.put(GroupFacts.CONFIGURATION_KEY, first.encode());
         new EpochEnd(next, new TreeMap<>(), "").write(state);
-        state.put(KEY, new ByteWriter(9).u64(floor).flag(newRules).toBytes());
         long index = Math.max(saved.index(), floor);
         GroupFacts.moveTo(index, state);
         return new FrozenGroup(index, saved.effectiveNanos(), state.freeze(), saved.own());

@@ -12,13 +12,23 @@ public final class BucketChunks implements KeyedChunks {
     /** How much a section holds on average, so that most fit one chunk. */
     private static final int SECTION_BYTES = Chunk.MAX / 2;
 
-    private final BucketState state;
+    private final Source source;
     private final ChunkCutter cutter;
     private final BucketSummary summary;
     private int next;
 
+    /** Gives a state that has the entries of a bucket. It is asked in the order of the buckets. */
+    interface Source {
+        BucketState holding(int bucket) throws IOException;
+    }
+
     public BucketChunks(BucketState state, ChunkCutter cutter) {
-        this.state = state;
+        this(state, bucket -> state, cutter);
+    }
+
+    /** {@code state} may have stubs. */
+    BucketChunks(BucketState state, Source source, ChunkCutter cutter) {
+        this.source = source;
         this.cutter = cutter;
         long bytes = state.bytes();
         int perSection = BucketDigests.BUCKETS;
@@ -36,7 +46,8 @@ public final class BucketChunks implements KeyedChunks {
         int section = next++;
         try (ChunkCutter out = cutter.section(section)) {
             for (int i = 0; i < summary.perSection(); i++) {
-                state.bucket(section * summary.perSection() + i, (key, value) -> {
+                int bucket = section * summary.perSection() + i;
+                source.holding(bucket).bucket(bucket, (key, value) -> {
                     try {
                         out.sized(key);
                         out.sized(value);

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.legacy;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.legacy.BucketDigests.Digest;
 import io.concordat.engine.internal.state.FrozenState;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,18 @@ public final class BucketNode {
         this.height = 1 + Math.max(height(left), height(right));
         this.bytes = FrozenState.ENTRY_OVERHEAD + key.length() + value.length() + bytes(left) + bytes(right);
         this.fingerprint = checksum + fingerprint(left) + fingerprint(right);
+    }
+
+    /** A stub with the sums and the digest of a bucket that has been hashed, but without its entries. */
+    BucketNode(BucketNode top) {
+        this.key = Bytes.EMPTY;
+        this.value = Bytes.EMPTY;
+        this.left = null;
+        this.right = null;
+        this.height = 1;
+        this.bytes = top.bytes;
+        this.fingerprint = top.fingerprint;
+        this.digest = Objects.requireNonNull(top.digest);
     }
 
     static int fingerprint(@Nullable BucketNode node) {

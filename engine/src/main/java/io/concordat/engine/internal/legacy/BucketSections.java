@@ -4,15 +4,19 @@ import io.concordat.api.View;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.engine.internal.legacy.BucketDigests.StateDigest;
 import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
 import io.concordat.engine.internal.snapshot.KeyedSections;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.snapshot.StateExcerpt;
 import io.concordat.engine.internal.state.MerkleState;
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.List;
+import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the keyed state that {@link BucketChunks} has written. */
@@ -28,13 +32,42 @@ public record BucketSections(SnapshotStore store, Manifest manifest, BucketSumma
     }
 
     @Override
+    public StateExcerpt excerpt(NavigableSet<Bytes> keys) throws IOException {
+        BitSet needed = new BitSet();
+        keys.forEach(key -> needed.set(StateDigest.bucket(key)));
+        Pass pass = new Pass();
+        BucketState pruned = BucketState.EMPTY;
+        for (int bucket = 0; bucket < BucketDigests.BUCKETS; bucket++) {
+            pruned = pruned.withBucket(bucket, pass.holding(bucket), needed.get(bucket));
+        }
+        return new StateExcerpt(pruned, keys, (held, cutter) -> {
+            BucketState changed = (BucketState) held;
+            Pass stored = new Pass();
+            return new BucketChunks(changed, bucket -> needed.get(bucket) ? changed : stored.holding(bucket), cutter);
+        });
+    }
+
+    @Override
     public void verify(View.Visitor copy) throws IOException {
-        int next = 0;
-        for (int section = 0; section < buckets.sections(); section++) {
-            MerkleState part = new MerkleState();
-            next = read(section, next, part);
-            LoadedSnapshot.mustBe(manifest, buckets.section(section).root(), part.root());
-            part.scan(Bytes.EMPTY, Bytes.EMPTY, copy);
+        Pass pass = new Pass();
+        for (int bucket = 0; bucket < BucketDigests.BUCKETS; bucket++) {
+            pass.holding(bucket).bucket(bucket, copy);
+        }
+    }
+
+    /** Reads and checks the sections in order, and holds one at a time. */
+    private final class Pass {
+        private MerkleState part = new MerkleState();
+        private int section;
+        private int chunk;
+
+        BucketState holding(int bucket) throws IOException {
+            for (; section <= bucket / buckets.perSection(); section++) {
+                part = new MerkleState();
+                chunk = read(section, chunk, part);
+                LoadedSnapshot.mustBe(manifest, buckets.section(section).root(), part.root());
+            }
+            return (BucketState) part.freeze();
         }
     }
 

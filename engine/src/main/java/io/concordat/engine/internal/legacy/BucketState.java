@@ -52,6 +52,12 @@ public final class BucketState extends FrozenState {
         return replaced(bucket, BucketNode.remove(top(bucket), key));
     }
 
+    /** With one bucket of {@code other}, which has been hashed: the whole bucket, or else a stub of it. */
+    BucketState withBucket(int bucket, BucketState other, boolean whole) {
+        BucketNode top = other.top(bucket);
+        return replaced(bucket, whole || top == null ? top : new BucketNode(top));
+    }
+
     private BucketState replaced(int bucket, @Nullable BucketNode now) {
         BucketNode old = top(bucket);
         if (old == now) {

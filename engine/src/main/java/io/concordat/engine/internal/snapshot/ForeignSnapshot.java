@@ -4,6 +4,7 @@ import io.concordat.api.DurableStore.Summary;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.Restoration;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.io.IOException;
@@ -35,9 +36,17 @@ public final class ForeignSnapshot {
         LoadedSnapshot.verify(store, manifest);
     }
 
-    /** Keyed state is loaded. An own structure or store is copied, without the machine, when it is written. */
+    /** Loads only what a {@link Restoration} needs. The rest is copied, without the machine, when it is written. */
     public FrozenGroup load() throws IOException {
-        FrozenState keyed = LoadedSnapshot.load(store, manifest).state().freeze();
+        return with(LoadedSnapshot.excerpt(store, manifest, Restoration.keys()));
+    }
+
+    /** With all keyed state in the heap, so that commands can be executed on it. */
+    public FrozenGroup loadWhole() throws IOException {
+        return with(LoadedSnapshot.load(store, manifest).state().freeze());
+    }
+
+    private FrozenGroup with(FrozenState keyed) {
         boolean onlyKeyed = manifest.own() == null && manifest.store() == null;
         return new FrozenGroup(manifest.index(), manifest.clusterNanos(), keyed, onlyKeyed ? null : this::copyOwn);
     }

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.snapshot;
 
+import io.concordat.api.View;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
@@ -26,6 +27,7 @@ import java.io.InputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -124,8 +126,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
      */
     static void verify(SnapshotStore store, Manifest manifest) throws IOException {
         MerkleState facts = new MerkleState();
-        sections(store, manifest).verify(GroupMachine.copyingFacts(facts));
-        mustBe(manifest, manifest.own(), ownDigest(store, manifest));
+        verifyContent(store, manifest, GroupMachine.copyingFacts(facts));
         String wrong =
                 GroupMachine.contradiction(facts, manifest.index(), manifest.clusterNanos(), manifest.membership());
         if (wrong == null && !Objects.equals(manifest.store(), StoreRecord.read(facts))) {
@@ -134,6 +135,24 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         if (wrong != null) {
             throw DamagedSnapshotException.disproved(manifest.index(), wrong);
         }
+    }
+
+    /** Finds the damage in the chunks that {@link #load} finds, but holds few entries at a time. */
+    public static void verifyContent(SnapshotStore store, Manifest manifest) throws IOException {
+        verifyContent(store, manifest, (key, value) -> true);
+    }
+
+    private static void verifyContent(SnapshotStore store, Manifest manifest, View.Visitor copy) throws IOException {
+        sections(store, manifest).verify(copy);
+        mustBe(manifest, manifest.own(), ownDigest(store, manifest));
+    }
+
+    /** Checks the chunks as {@link #load} does, but holds only what {@code keys} need. */
+    static StateExcerpt excerpt(SnapshotStore store, Manifest manifest, NavigableSet<Bytes> keys) throws IOException {
+        StateExcerpt excerpt = sections(store, manifest).excerpt(keys);
+        mustBe(manifest, manifest.keyed().root(), excerpt.root());
+        mustBe(manifest, manifest.own(), ownDigest(store, manifest));
+        return excerpt;
     }
 
     private static KeyedSections sections(SnapshotStore store, Manifest manifest) {

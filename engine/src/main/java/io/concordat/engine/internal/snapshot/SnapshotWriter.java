@@ -248,7 +248,7 @@ public final class SnapshotWriter {
         Manifest step() throws IOException {
             KeyedChunks parts = keyed;
             if (parts == null) {
-                keyed = KeyedChunks.of(frozen.view(), cutter);
+                keyed = StateExcerpt.chunksOf(frozen.view(), cutter);
                 // Earlier releases can open a directory as long as it holds only buckets, and they know no patches.
                 if (frozen.view() instanceof TreeState) {
                     draft.predecessors()

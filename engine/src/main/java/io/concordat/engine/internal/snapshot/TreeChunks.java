@@ -1,8 +1,10 @@
 package io.concordat.engine.internal.snapshot;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
+import io.concordat.engine.internal.state.RecordCursor;
 import io.concordat.engine.internal.state.TreeRecords;
 import io.concordat.engine.internal.state.TreeState;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
@@ -19,15 +21,19 @@ final class TreeChunks implements KeyedChunks {
     /** Beyond its least size, a section continues for so many bytes on average. */
     private static final int MEAN_REST = Chunk.MAX / 4;
 
-    private final TreeRecords records;
+    private final RecordCursor records;
     private final ChunkCutter cutter;
     private final TreeSummary summary;
     private final ByteBuffer header = ByteBuffer.allocate(TreeRecords.HEADER);
 
     TreeChunks(TreeState tree, ChunkCutter cutter) {
-        this.records = new TreeRecords(tree);
+        this(new TreeRecords(tree), tree.root(), cutter);
+    }
+
+    TreeChunks(RecordCursor records, Hash root, ChunkCutter cutter) {
+        this.records = records;
         this.cutter = cutter;
-        this.summary = new TreeSummary(tree.root());
+        this.summary = new TreeSummary(root);
     }
 
     @Override

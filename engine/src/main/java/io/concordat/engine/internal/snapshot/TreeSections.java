@@ -1,13 +1,18 @@
 package io.concordat.engine.internal.snapshot;
 
 import io.concordat.api.View;
+import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
+import io.concordat.engine.internal.state.MergedRecords;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.engine.internal.state.PrunedTree;
 import io.concordat.engine.internal.state.TreeRecords;
+import io.concordat.engine.internal.state.TreeState;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.NavigableSet;
 
 /** Reads the keyed state that {@link TreeChunks} has written. */
 record TreeSections(SnapshotStore store, Manifest manifest) implements KeyedSections {
@@ -18,6 +23,15 @@ record TreeSections(SnapshotStore store, Manifest manifest) implements KeyedSect
     @Override
     public MerkleState load() throws IOException {
         return new MerkleState(read(TreeRecords::read));
+    }
+
+    @Override
+    public StateExcerpt excerpt(NavigableSet<Bytes> keys) throws IOException {
+        TreeState pruned = read((in, length) -> PrunedTree.read(in, length, keys));
+        return new StateExcerpt(pruned, keys, (held, cutter) -> {
+            MergedRecords records = read((in, length) -> new MergedRecords((TreeState) held, keys, in, length));
+            return new TreeChunks(records, held.root(), cutter);
+        });
     }
 
     @Override

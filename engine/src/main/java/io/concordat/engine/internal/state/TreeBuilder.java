@@ -3,15 +3,15 @@ package io.concordat.engine.internal.state;
 import io.concordat.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Builds a tree from its entries in order. Level 0 is that of the leaves. Not thread-safe. */
 final class TreeBuilder {
     /** Of the nodes of a tree that is built from sorted entries alone. Part of the format. */
     private static final int FILL = 12;
 
-    private static final Object FORGOTTEN = new byte[1];
-
     private final boolean keeps;
+    private final Predicate<TreeNode> needed;
     private final TreeDigest digest = new TreeDigest();
     private final List<Object> leaf = new ArrayList<>();
 
@@ -26,6 +26,13 @@ final class TreeBuilder {
     /** @param keeps false to keep only the hashes of finished nodes: then only the root of the result has a meaning */
     TreeBuilder(boolean keeps) {
         this.keeps = keeps;
+        this.needed = node -> keeps;
+    }
+
+    /** Keeps the finished nodes that are {@code needed}, and stubs of the others. Sizes are not counted. */
+    TreeBuilder(Predicate<TreeNode> needed) {
+        this.keeps = false;
+        this.needed = needed;
     }
 
     /** Adds an entry in the regular shape. */
@@ -67,15 +74,33 @@ final class TreeBuilder {
 
     private void end(int level) {
         TreeNode node = take(level);
-        if (!keeps) {
-            byte[] hash = digest.of(node);
-            node = TreeNode.leaf(new Object[] {FORGOTTEN});
-            node.hash = hash;
+        if (!needed.test(node)) {
+            node = stub(node, level);
         }
         if (level == branches.size()) {
             branches.add(new ArrayList<>());
         }
         branches.get(level).add(node);
+    }
+
+    /** A node with the hash, the height and the first entry of {@code node}, and no other entry. */
+    private TreeNode stub(TreeNode node, int level) {
+        TreeNode stub = TreeNode.leaf(new Object[] {node.entries[0]});
+        for (int below = 0; below < level; below++) {
+            stub = TreeNode.branch(stub);
+        }
+        stub.hash = digest.of(node);
+        return stub;
+    }
+
+    /** An entry that gives its leaf the same hash. If {@code entry} is large, it has only {@code key} and no value. */
+    Object reduced(Object entry, Bytes key) {
+        if (Entries.length(entry) <= Entries.SMALL) {
+            return entry;
+        }
+        Entries.Apart reduced = new Entries.Apart(key, Bytes.EMPTY);
+        reduced.hash = digest.ofLarge((Entries.Apart) entry);
+        return reduced;
     }
 
     private TreeNode take(int level) {

@@ -59,12 +59,16 @@ final class TreeDigest {
             return;
         }
         if (known == null) {
-            beginLarge(sha, apart.key.length);
-            sha.update(apart.key);
-            known = sha.digest(apart.value);
+            known = ofLarge(apart);
             apart.hash = known;
         }
         node.put((byte) 0).put(known);
+    }
+
+    byte[] ofLarge(Entries.Apart entry) {
+        beginLarge(sha, entry.key.length);
+        sha.update(entry.key);
+        return sha.digest(entry.value);
     }
 
     /** Key and value follow. */

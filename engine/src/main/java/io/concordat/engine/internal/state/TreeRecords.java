@@ -6,8 +6,6 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,15 +16,7 @@ import java.util.Objects;
  *
  * <p>An object is a position among the records of a tree. Not thread-safe.
  */
-public final class TreeRecords {
-    public static final int HEADER = 9;
-
-    /** A tree of this height holds more than any heap. Its levels fill a path of {@link TreeNode}. */
-    private static final int MAX_HEIGHT = 14;
-
-    /** A check holds no larger entry in memory. */
-    private static final int HELD = 1 << 20;
-
+public final class TreeRecords implements RecordCursor {
     /** From the leaf upwards. */
     private final TreeNode[] path;
 
@@ -45,23 +35,27 @@ public final class TreeRecords {
         this.over = tree.count() == 0;
     }
 
+    @Override
     public boolean isOver() {
         return over;
     }
 
+    @Override
     public Bytes key() {
         return Entries.key(path[0].entries[positions[0]]);
     }
 
+    @Override
     public Bytes value() {
         return Entries.value(path[0].entries[positions[0]]);
     }
 
-    /** What precedes key and value. */
-    public void header(ByteBuffer into) {
-        into.clear().put((byte) ended).putInt(key().length()).putInt(value().length());
+    @Override
+    public int ended() {
+        return ended;
     }
 
+    @Override
     public void advance() {
         ended = 0;
         while (ended < path.length && ++positions[ended] == path[ended].entries.length) {
@@ -86,55 +80,16 @@ public final class TreeRecords {
     private static TreeState read(InputStream in, long length, boolean keeps, View.Visitor visitor)
             throws IOException, MalformedException {
         TreeBuilder builder = new TreeBuilder(keeps);
-        ByteBuffer header = ByteBuffer.allocate(HEADER);
-        long left = length;
-        while (left > 0) {
-            fill(in, header.array(), 0);
-            int ended = header.get(0) & 0xff;
-            int key = header.getInt(1);
-            int value = header.getInt(5);
-            left -= (long) HEADER + key + value;
-            if (key < 0 || value < 0 || left < 0) {
-                throw new MalformedException("an entry is longer than the rest of the state");
-            }
-            if (ended > MAX_HEIGHT || !builder.fits(ended)) {
-                throw new MalformedException("the tree is too wide or too high");
-            }
-            if (!keeps && (long) key + value > HELD) {
-                builder.add(ended, hashed(in, key, value));
+        RecordReader records = new RecordReader(in, length);
+        while (records.next()) {
+            if (!keeps && records.isHuge()) {
+                records.addTo(builder, records.hashed());
             } else {
-                Object entry = entry(in, key, value);
+                Object entry = records.entry();
                 visitor.visit(Entries.key(entry), Entries.value(entry));
-                builder.add(ended, entry);
+                records.addTo(builder, keeps ? entry : builder.reduced(entry, Bytes.EMPTY));
             }
         }
         return builder.finish();
-    }
-
-    private static Object entry(InputStream in, int key, int value) throws IOException, MalformedException {
-        if (!Entries.isSmall(key, value)) {
-            return new Entries.Apart(Bytes.wrap(fill(in, new byte[key], 0)), Bytes.wrap(fill(in, new byte[value], 0)));
-        }
-        byte[] packed = new byte[1 + key + value];
-        packed[0] = (byte) key;
-        return fill(in, packed, 1);
-    }
-
-    private static Object hashed(InputStream in, int key, int value) throws IOException, MalformedException {
-        MessageDigest sha = Hash.newDigest();
-        TreeDigest.beginLarge(sha, key);
-        for (long left = (long) key + value; left > 0; left -= HELD) {
-            sha.update(fill(in, new byte[(int) Math.min(left, HELD)], 0));
-        }
-        Entries.Apart entry = new Entries.Apart(Bytes.EMPTY, Bytes.EMPTY);
-        entry.hash = sha.digest();
-        return entry;
-    }
-
-    private static byte[] fill(InputStream in, byte[] array, int from) throws IOException, MalformedException {
-        if (in.readNBytes(array, from, array.length - from) < array.length - from) {
-            throw new MalformedException("the state ends within an entry");
-        }
-        return array;
     }
 }

@@ -56,6 +56,8 @@ public record ServiceDump(InputFile input, String service, DumpReader reader) {
         FrozenGroup state;
         try {
             state = content(configuration.settings()).freeze();
+        } catch (OutOfMemoryError e) {
+            throw WholeStateJob.DUMP.explained(e);
         } catch (MalformedException e) {
             throw damaged(e.getMessage() + ". Nothing was written");
         } catch (IllegalArgumentException e) {
@@ -86,6 +88,8 @@ public record ServiceDump(InputFile input, String service, DumpReader reader) {
         try {
             InitialState unused = content(Settings.of(Map.of()));
             return Optional.empty();
+        } catch (OutOfMemoryError e) {
+            throw WholeStateJob.DUMP.explained(e);
         } catch (MalformedException e) {
             throw damaged(String.valueOf(e.getMessage()));
         } catch (IllegalArgumentException e) {
