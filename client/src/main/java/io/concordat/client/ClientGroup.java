@@ -42,6 +42,11 @@ public final class ClientGroup implements Group {
         default int node() {
             return 0;
         }
+
+        /** Whether it is a Raft follower that could answer a query without catching up first. Must not block. */
+        default boolean isUpToDateFollower() {
+            return false;
+        }
     }
 
     public ClientGroup(String name, ClusterClient client, Duration timeToLive, Duration timeout) {
@@ -162,6 +167,12 @@ public final class ClientGroup implements Group {
 
     @Override
     public CompletableFuture<Outcome> query(Bytes query) {
+        if (readsAt == 0 && member != null && member.isUpToDateFollower()) {
+            int own = member.node();
+            Supplier<CompletableFuture<Outcome>> call = () -> client.core.queryAtOwnFollower(query, own, timeout);
+            ObservedCalls observed = client.core.context.observed;
+            return mapped(query, observed == null ? call.get() : observed.query(call));
+        }
         int node = readsAt == 0 && member != null && client.core.isLearner(member.node()) ? member.node() : readsAt;
         return mapped(query, client().query(query, node, timeout));
     }

@@ -51,8 +51,8 @@ public interface Group {
 
     /**
      * The same group, with queries answered by {@code node}, which stay linearizable. With 0 the leader answers, or the
-     * program's own member if that is a learner. The group answers instead if {@code node} is down or refuses, or has
-     * been silent for half of the call's time.
+     * program's own member if that is a learner, or a Raft follower that is up to date and no slower. The group answers
+     * instead if {@code node} is down or refuses, or has been silent for half of the call's time.
      *
      * <p>A learner serves as a read replica, under both protocols. It also feeds {@link #listen}, and answers a remote
      * client's {@link #queryStale}. Under PBFT the caller trusts that one

@@ -203,6 +203,12 @@ public final class ReplicaHost implements AutoCloseable {
                 now.getAppliedIndex());
     }
 
+    /** Whether this member follows the leader of {@code group}, and could answer a query without catching up first. */
+    public boolean isUpToDateFollower(int group) {
+        GroupHost hosted = groups.get(group);
+        return hosted != null && hosted.isUpToDateFollower();
+    }
+
     /** As {@link io.concordat.api.Group#queryStale}. {@code callbacks} completes a read that had to wait. */
     public CompletableFuture<Outcome> queryStale(
             int group, Bytes query, long position, long timeoutNanos, Executor callbacks) {

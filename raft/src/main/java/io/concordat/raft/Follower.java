@@ -98,7 +98,11 @@ final class Follower implements RoleState {
     @Override
     public Transition received(int sender, RaftMessage message) {
         if (message instanceof ReadIndexReply reply) {
-            reads.answered(sender, reply);
+            if (reads.answered(sender, reply)) {
+                // The index is committed, and the read need not wait for a heartbeat to say so.
+                core.leader.committed(reply.index());
+                core.log.commitTo(Math.min(reply.index(), acknowledgements.verified(core.term())));
+            }
         } else if (message instanceof TimeoutNow request) {
             return takeOver(sender, request);
         } else if (message instanceof AppendEntries append) {
@@ -178,6 +182,7 @@ final class Follower implements RoleState {
         }
     }
 
+    /** A question confirms the term ({@link LeaderReads}), which a replica that has lost its state cannot do. */
     void readRequested(long id) {
         if (core.recovery.stateLost()) {
             core.out.add(new Effect.RefuseRead(id));

@@ -366,6 +366,11 @@ final class FollowerProgress {
         announcedCommit = commit;
     }
 
+    /** Whether a heartbeat would tell the follower more of {@code commit} than the last one did. */
+    boolean mayNotKnow(long commit) {
+        return announcedCommit < Math.min(commit, match);
+    }
+
     void readsAt(long index) {
         readIndex = index;
     }

@@ -10,7 +10,8 @@ import java.util.TreeMap;
 
 /**
  * Reads that a follower answers itself. It asks its leader for an index, each time with a new nonce, and the leader
- * answers when a round that began after the question is confirmed. A reply of another term is no answer.
+ * answers when a majority has confirmed its term. The question counts towards that majority ({@link
+ * LeaderReads}), so it must leave after its read began. A reply of another term is no answer.
  */
 final class ForwardedReads {
     /** An answer takes up to three round trips: the question, a round in flight, and a round of its own. */
@@ -50,10 +51,11 @@ final class ForwardedReads {
         out.send(leader, new ReadIndex(ballot.term(), nonce));
     }
 
-    void answered(int sender, ReadIndexReply reply) {
+    /** Returns whether {@code reply} has served a read. */
+    boolean answered(int sender, ReadIndexReply reply) {
         Pending read = pending.get(reply.nonce());
         if (read == null || read.leader() != sender || read.term() != reply.term()) {
-            return;
+            return false;
         }
         pending.remove(reply.nonce());
         if (reply.granted()) {
@@ -61,6 +63,7 @@ final class ForwardedReads {
         } else {
             refuse(read.readId());
         }
+        return reply.granted();
     }
 
     /** Refuses reads whose leader is silent or no longer leads. */

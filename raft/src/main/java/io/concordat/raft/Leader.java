@@ -20,6 +20,7 @@ import io.concordat.raft.RaftMessage.Verdict;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -43,10 +44,11 @@ final class Leader implements RoleState {
     private final LeadershipTransfer transfer;
     private final Replication replication;
     private final LeaderReads reads;
+    private final QuickMajority quick;
     private final LeaderDisk disk;
     private final int patience;
     private ClusterTime time;
-    private List<Integer> voters = List.of();
+    private final List<Integer> voters;
     /** The end of the last sleep. No follower has owed an answer for longer. */
     private long askingSince;
 
@@ -63,6 +65,9 @@ final class Leader implements RoleState {
         this.transfer = transfer;
         this.replication = new Replication(core.term(), core.log, core.config, core.out, core::nextToken);
         this.reads = new LeaderReads(core.config.pendingReads(), core.config.leaseNanos());
+        this.voters = core.members().members().stream().map(Member::node).toList();
+        this.quick = new QuickMajority(
+                voters.stream().filter(node -> node != core.self).toList(), core.config.heartbeatNanos());
         this.disk = new LeaderDisk(core.log, core.config);
         this.patience = STARVATION * core.fitness.patience(core.now());
         this.time = new ClusterTime(core.log.lastProposedNanos(), core.now());
@@ -79,7 +84,6 @@ final class Leader implements RoleState {
         firstOwn = core.log.lastIndex() + 1;
         tickedAt = core.now();
         askingSince = core.now();
-        voters = core.members().members().stream().map(Member::node).toList();
         for (int node : voters) {
             if (node != core.self) {
                 followers.put(node, new FollowerProgress(firstOwn, core.config.windowBytes(), core.now()));
@@ -116,6 +120,8 @@ final class Leader implements RoleState {
     void heartbeatIfDue() {
         if (core.now() >= heartbeatAt) {
             heartbeat();
+        } else if (!reads.isEmpty() && quick.isLate(core.now())) {
+            sendHeartbeats();
         }
     }
 
@@ -365,19 +371,23 @@ final class Leader implements RoleState {
     private void heartbeat() {
         if (core.config.leaseNanos() > 0) {
             reads.begin(core.now()); // an answer must identify which heartbeat it answers
+            quick.beginRace(core.now());
         }
         sendHeartbeats();
     }
 
     private void sendHeartbeats() {
         heartbeatAt = core.now() + core.config.heartbeatNanos();
-        followers.forEach((node, progress) -> {
-            long commit = Math.min(core.log.commit(), progress.match());
-            progress.announced(commit);
-            Heartbeat beat = new Heartbeat(core.term(), commit, reads.round(), progress.acknowledged());
-            core.out.send(node, commit < core.log.commit() ? new HealthReport.Behind(beat, core.log.commit()) : beat);
-        });
+        quick.askedAll();
+        followers.forEach(this::sendHeartbeat);
         handOverIfReady();
+    }
+
+    private void sendHeartbeat(int node, FollowerProgress progress) {
+        long commit = Math.min(core.log.commit(), progress.match());
+        progress.announced(commit);
+        Heartbeat beat = new Heartbeat(core.term(), commit, reads.round(), progress.acknowledged());
+        core.out.send(node, commit < core.log.commit() ? new HealthReport.Behind(beat, core.log.commit()) : beat);
     }
 
     @Override
@@ -387,10 +397,13 @@ final class Leader implements RoleState {
             core.leader.accept(sender, true, core.term(), core.now()); // reports and refuses a second leader
         } else if (progress != null && message instanceof AppendReply reply && reply.session() == progress.session()) {
             replied(sender, progress, reply);
-            announceCommitForReads(progress);
+            announceCommitForReads(sender, progress);
         } else if (progress != null && message instanceof HeartbeatReply reply) {
             progress.answeredHeartbeat(reply.full(), core.now());
             reads.confirm(sender, reply.round());
+            if (reply.round() == reads.round()) {
+                quick.answered(sender, core.now());
+            }
             serveReads();
         } else if (progress != null && message instanceof ReadIndex question) {
             readRequested(new Question(sender, question.nonce()));
@@ -467,7 +480,7 @@ final class Leader implements RoleState {
         }
         disk.committed(core.now());
         if (before < firstOwn && log.commit() >= firstOwn) {
-            reads.release(log.commit());
+            reads.release().forEach(this::admit);
         }
         serveReads();
     }
@@ -492,8 +505,17 @@ final class Leader implements RoleState {
         } else if (leaseHolds()) {
             serve(new LeaderReads.Read(question, core.log.commit()));
         } else {
-            reads.add(question, core.log.commit());
+            admit(question);
             serveReads();
+        }
+    }
+
+    private void admit(Question question) {
+        if (reads.needsNoRound(question, voters, core.self)) {
+            serve(new LeaderReads.Read(question, core.log.commit()));
+            spreadCommit();
+        } else {
+            reads.add(question, core.log.commit());
         }
     }
 
@@ -511,15 +533,15 @@ final class Leader implements RoleState {
             FollowerProgress asker = followers.get(question.asker());
             if (asker != null) {
                 asker.readsAt(read.index());
-                announceCommitForReads(asker);
+                announceCommitForReads(question.asker(), asker);
             }
         }
     }
 
-    /** A lease sends no heartbeat, and that of a round tells a follower only as much as it has acknowledged. */
-    private void announceCommitForReads(FollowerProgress progress) {
+    /** The reply commits nothing at a follower that gets the entries after it, or whose release is before 0.7. */
+    private void announceCommitForReads(int node, FollowerProgress progress) {
         if (progress.readsAwaitCommit()) {
-            announceCommit();
+            sendHeartbeat(node, progress);
         }
     }
 
@@ -535,14 +557,33 @@ final class Leader implements RoleState {
         if (reads.isEmpty()) {
             return;
         }
-        if (reads.needsNewRound()) {
-            reads.begin(core.now());
-            sendHeartbeats();
-        }
         reads.served(voters, core.self).forEach(this::serve);
         if (reads.needsNewRound()) {
-            serveReads();
+            beginRound();
         }
+    }
+
+    /** Only a round that asks all followers postpones the next heartbeat, or the others would start an election. */
+    private void beginRound() {
+        reads.begin(core.now());
+        if (quick.raceIsDue(core.now())) {
+            quick.beginRace(core.now());
+            sendHeartbeats();
+        } else {
+            for (int node : quick.beginRound(reads.onlyAsker(), core.now())) {
+                sendHeartbeat(node, Objects.requireNonNull(followers.get(node)));
+            }
+            spreadCommit();
+        }
+    }
+
+    /** The fronts of services read in order to make a commit known to all members. Each is told only once. */
+    private void spreadCommit() {
+        followers.forEach((node, progress) -> {
+            if (progress.mayNotKnow(core.log.commit())) {
+                sendHeartbeat(node, progress);
+            }
+        });
     }
 
     @Override
@@ -591,6 +632,7 @@ final class Leader implements RoleState {
         FollowerProgress progress = followers.get(node);
         if (progress != null) {
             progress.disconnected();
+            quick.disconnected(core.now());
         }
     }
 

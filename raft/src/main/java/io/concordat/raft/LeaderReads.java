@@ -1,7 +1,9 @@
 package io.concordat.raft;
 
+import io.concordat.config.internal.FaultModel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -11,6 +13,22 @@ import java.util.TreeMap;
  *
  * <p>Rounds are numbered by the leader and only grow, so that an old acknowledgement never answers a new question.
  * Every voter counts once per round. The index is taken when the read arrives, never when the round ends.
+ *
+ * <p><b>A follower's question confirms its own read.</b> A read misses a write only if a leader of a later term was
+ * elected before the read began. A majority had then left this term for good. So it suffices that each member of some
+ * majority was still in this term at some moment after the read began. The leader is when the question arrives, and the
+ * follower was when it asked, however long the question then took. That rests on four rules:
+ *
+ * <ul>
+ *   <li>The question bears this term ({@link PeerMessages}) and comes from a voter ({@link Leader#received}). The
+ *       engine passes on the question of a learner as a read of the leader itself.
+ *   <li>A member that has lost its disk may have forgotten a later term. It asks nothing, and drops its open questions
+ *       when it learns of the loss ({@link Follower#readRequested}). All releases do so.
+ *   <li>No read joins a question that has left, and a nonce is used once ({@link ForwardedReads}). So the answer to a
+ *       copy of a question serves no later read.
+ *   <li>The question may be older than any other read, and promises nothing about votes. So it counts for no other
+ *       read, no round and no lease.
+ * </ul>
  *
  * <p>With leases, every heartbeat begins a round. After a majority has answered it, no other leader can be elected
  * for a while, because each of them promised not to vote for a whole election timeout (§6.4.1). The leader counts
@@ -58,11 +76,27 @@ final class LeaderReads {
         waiting.addLast(new Waiting(round + 1, new Read(question, commit)));
     }
 
-    /** The first entry of the term is committed. */
-    void release(long commit) {
-        while (!beforeCommit.isEmpty()) {
-            add(beforeCommit.removeFirst(), commit);
+    /** The first entry of the term is committed: removes the questions that have waited for it. */
+    List<Question> release() {
+        List<Question> held = List.copyOf(beforeCommit);
+        beforeCommit.clear();
+        return held;
+    }
+
+    /** Whether the leader and the asker are a majority by themselves. */
+    boolean needsNoRound(Question question, List<Integer> voters, int self) {
+        return isConfirmed(question, round + 1, voters, self);
+    }
+
+    /** The member that has asked for all waiting reads; 0 if there are several. Some read must wait. */
+    int onlyAsker() {
+        int asker = waiting.getFirst().read().question().asker();
+        for (Waiting each : waiting) {
+            if (each.read().question().asker() != asker) {
+                return 0;
+            }
         }
+        return asker;
     }
 
     boolean isEmpty() {
@@ -93,12 +127,28 @@ final class LeaderReads {
      * Removes the reads that a majority of {@code voters} has confirmed; the leader itself confirms every round.
      */
     List<Read> served(List<Integer> voters, int self) {
-        long reached = majorityConfirmed(voters, self);
         List<Read> done = new ArrayList<>();
-        while (!waiting.isEmpty() && waiting.getFirst().round() <= reached) {
-            done.add(waiting.removeFirst().read());
+        for (Iterator<Waiting> all = waiting.iterator(); all.hasNext(); ) {
+            Waiting next = all.next();
+            if (next.round() > round) {
+                break;
+            }
+            if (isConfirmed(next.read().question(), next.round(), voters, self)) {
+                all.remove();
+                done.add(next.read());
+            }
         }
         return done;
+    }
+
+    private boolean isConfirmed(Question question, long firstRound, List<Integer> voters, int self) {
+        int confirmations = 0;
+        for (int voter : voters) {
+            if (voter == self || voter == question.asker() || confirmed.getOrDefault(voter, 0L) >= firstRound) {
+                confirmations++;
+            }
+        }
+        return confirmations >= FaultModel.CRASH.quorum(voters.size());
     }
 
     private long majorityConfirmed(List<Integer> voters, int self) {
@@ -108,7 +158,7 @@ final class LeaderReads {
     }
 
     boolean leaseHolds(List<Integer> voters, int self, long now) {
-        Long since = sentAt.get(majorityConfirmed(voters, self));
+        Long since = sentAt.isEmpty() ? null : sentAt.get(majorityConfirmed(voters, self));
         return since != null && now - since < leaseNanos;
     }
 

@@ -280,7 +280,7 @@ public sealed interface RaftMessage extends Message {
         }
     }
 
-    /** The sender led {@code term} after the question {@code nonce} arrived, and had committed {@code index}. */
+    /** {@code index} covers all that was committed when the question {@code nonce} was sent. */
     record ReadIndexReply(long term, long index, long nonce, boolean granted) implements RaftMessage {
         @Override
         public void accept(int sender, Visitor visitor) {

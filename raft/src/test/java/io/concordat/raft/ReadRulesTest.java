@@ -2,12 +2,18 @@ package io.concordat.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.config.Settings;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.LogWrite.HardState;
+import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.raft.RaftMessage.Heartbeat;
 import io.concordat.raft.RaftMessage.HeartbeatReply;
 import io.concordat.raft.RaftMessage.ReadIndex;
 import io.concordat.raft.RaftMessage.ReadIndexReply;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules of reads. Each name begins with the planted bug that the test catches. */
 class ReadRulesTest {
@@ -186,7 +192,6 @@ class ReadRulesTest {
         b.answer(2, 9);
         assertThat(b.sent(ReadIndexReply.class)).isEmpty();
         b.acknowledge(3, 2);
-        b.answer(3, b.lastRound());
         assertThat(b.sent(ReadIndexReply.class)).containsExactly(new ReadIndexReply(1, 2, 99, true));
     }
 
@@ -218,6 +223,105 @@ class ReadRulesTest {
         long lone = b.cluster.read(1);
         b.tick(100);
         assertThat(b.replica.reads).containsEntry(lone, "refused");
+    }
+
+    @Test
+    void aQuestionOfAnOldTermConfirmsNothing() {
+        Bench b = Bench.leader(3);
+        b.acknowledge(2, 2);
+        b.receive(2, new ReadIndex(0, 98));
+        b.receive(2, new ReadIndex(1, 99));
+        assertThat(b.sent(ReadIndexReply.class)).containsExactly(new ReadIndexReply(1, 2, 99, true));
+    }
+
+    @Test
+    void aQuestionOfALearnerConfirmsNothing() {
+        LeaderReads reads = new LeaderReads(10, 0);
+        List<Integer> voters = List.of(1, 2, 3);
+        assertThat(reads.needsNoRound(new LeaderReads.Question(3, 99), voters, 1))
+                .isTrue();
+        assertThat(reads.needsNoRound(new LeaderReads.Question(4, 99), voters, 1))
+                .isFalse();
+    }
+
+    @Test
+    void aMemberThatLostItsDiskDoesNotConfirmADeposedLeader() {
+        TestCluster c = TestCluster.led(3, 1);
+        c.isolate(1);
+        assertThat(c.campaign(c.at(2))).isTrue();
+        c.propose(2);
+        c.settle();
+        c.at(3).disk.hardState = new HardState(1, 1);
+        c.at(3).disk.log.tailMap(3L).clear();
+        c.heal();
+        c.isolate(2);
+        c.restart(3, new Recovery.StateLoss("an old copy of the disk"));
+        c.settle();
+        assertThat(c.at(3).protocol().status().leader()).isEqualTo(1);
+
+        long read = c.read(3);
+        c.settle();
+        assertThat(c.at(3).reads).containsEntry(read, "refused");
+    }
+
+    @Test
+    void aMemberThatLearnsOfItsLossDropsItsOpenQuestions() {
+        TestCluster c = TestCluster.led(3, 1);
+        long read = c.read(3);
+        c.at(3).step(new Event.RollbackSuspected("a peer knows a later start"));
+        c.settle();
+        assertThat(c.at(3).reads).containsEntry(read, "refused");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void inALargerGroupAQuestionNeedsAThirdVoter(int size) {
+        Bench b = Bench.leader(size);
+        b.acknowledge(2, 2);
+        b.acknowledge(3, 2);
+        b.receive(4, new ReadIndex(1, 99));
+        long round = b.lastRound();
+        b.answer(4, round);
+        b.receive(4, new ReadIndex(1, 99));
+        b.receive(3, new ReadIndex(1, 77));
+        assertThat(b.sent(ReadIndexReply.class)).isEmpty();
+        b.answer(2, round);
+        assertThat(b.sent(ReadIndexReply.class)).containsExactly(new ReadIndexReply(1, 2, 99, true));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"false", "true"})
+    void aQuestionConfirmsNoOtherReadAndGivesNoLease(String lease) {
+        Bench b = new Bench(3, Settings.of(java.util.Map.of("raft.lease", lease)));
+        b.becomeLeader();
+        b.acknowledge(2, 2);
+        b.cluster.read(1);
+        b.receive(2, new ReadIndex(1, 99));
+        b.cluster.read(1);
+        assertThat(b.sent(ReadIndexReply.class)).hasSize(1);
+        assertThat(b.replica.reads).isEmpty();
+    }
+
+    @Test
+    void theAnswerToACopyOfAQuestionServesNoLaterRead() {
+        TestCluster c = TestCluster.led(3, 1);
+        long first = c.read(2);
+        TestCluster.InFlight question = c.network.get(0);
+        c.read(2);
+        c.network.clear();
+        c.deliver(question);
+        c.deliver(question);
+        c.settle();
+        assertThat(c.at(2).reads).containsOnlyKeys(first);
+    }
+
+    @Test
+    void aReadIndexCommitsOnlyEntriesThatAreKnownToMatch() {
+        Bench b = new Bench(3, new Recovery.Intact(), 1, 1, 1);
+        b.receive(2, Bench.append(2, Bench.chain(1), 2, 2, 1));
+        b.cluster.read(1);
+        b.receive(2, new ReadIndexReply(2, 3, b.lastSent(ReadIndex.class).nonce(), true));
+        assertThat(b.replica.commit()).isEqualTo(2);
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.concordat.client.internal.link.NodeConnections;
 import io.concordat.client.internal.link.Setups;
 import io.concordat.client.internal.link.WakeUp;
 import io.concordat.client.internal.reads.IdempotentRequests;
+import io.concordat.client.internal.reads.OwnFollowerReads;
 import io.concordat.client.internal.reads.ReplicaReads;
 import io.concordat.client.internal.reads.UnorderedReads;
 import io.concordat.client.internal.routing.EpochFollower;
@@ -79,6 +80,7 @@ public final class ClientCore {
     private final IdempotentRequests calls;
     private final UnorderedReads reads;
     private final ReplicaReads replicas;
+    private final OwnFollowerReads ownFollower;
     private final @Nullable KnownEpochs known;
     private final @Nullable EpochFollower follower;
     private final Runnable stopListening;
@@ -119,6 +121,7 @@ public final class ClientCore {
         this.calls = new IdempotentRequests(context, router, connections);
         this.reads = new UnorderedReads(context, router, connections, calls);
         this.replicas = new ReplicaReads(context, connections, calls);
+        this.ownFollower = new OwnFollowerReads(context, calls);
         this.stopListening =
                 known == null ? () -> {} : known.listen(longer -> context.loop.execute(this::enterNewestEpoch));
         this.floor = floorOf(first.group());
@@ -236,15 +239,44 @@ public final class ClientCore {
             mustKnow(node);
         }
         long by = context.deadline(timeout);
-        int longest = context.setup.replies().everyMember()
-                ? context.setup.limits().bundleBytes()
-                : context.setup.limits().clientFrameBytes() - QUERY_OVERHEAD;
-        if (known == null || query.length() <= longest) {
+        if (known == null || fitsLimits(query)) {
             return queryBy(query, node, by);
         }
         CompletableFuture<Void> refreshed = new CompletableFuture<>();
         refresh.before(true, () -> context.deliver(() -> refreshed.complete(null)));
         return refreshed.thenCompose(done -> queryBy(query, node, by));
+    }
+
+    private boolean fitsLimits(Bytes query) {
+        int longest = context.setup.replies().everyMember()
+                ? context.setup.limits().bundleBytes()
+                : context.setup.limits().clientFrameBytes() - QUERY_OVERHEAD;
+        return query.length() <= longest;
+    }
+
+    private IdempotentRequests.FrameFactory anywhere(Bytes query, long by) {
+        return id -> Messages.query(context.setup.group(), id, query, context.timeoutMillis(by), true);
+    }
+
+    /** See {@link OwnFollowerReads}. */
+    public CompletableFuture<Outcome> queryAtOwnFollower(Bytes query, int node, Duration timeout) {
+        if (!fitsLimits(query)) {
+            return query(query, 0, timeout);
+        }
+        long by = context.deadline(timeout);
+        CompletableFuture<Answer> answer = new CallFuture<>();
+        CompletableFuture<Outcome> outcome = outcome(answer);
+        context.loop.executeHereWhenIdle(() -> {
+            if (answersAlone(node)) {
+                // Half of the caller's time is left for the leader.
+                long half = by - (by - context.now()) / 2;
+                ownFollower.ask(
+                        new IdempotentRequests.Request(node, half, anywhere(query, by), true), read(query, by), answer);
+            } else {
+                reads.ask(query, read(query, by), answer);
+            }
+        });
+        return outcome;
     }
 
     private CompletableFuture<Outcome> queryBy(Bytes query, int node, long by) {
@@ -256,11 +288,7 @@ public final class ClientCore {
                             + context.setup.limits().bundleBytes()));
         }
         if (answersAlone(node)) {
-            return queryAtReplica(
-                    query,
-                    node,
-                    by,
-                    id -> Messages.query(context.setup.group(), id, query, context.timeoutMillis(by), true));
+            return queryAtReplica(query, node, by, anywhere(query, by));
         }
         CompletableFuture<Answer> answer = new CallFuture<>();
         CompletableFuture<Outcome> outcome = outcome(answer);
@@ -360,6 +388,7 @@ public final class ClientCore {
     private void endAll(ErrorCode code, String why) {
         sessions.all().forEach(session -> session.end(new Outcome.Refused(code.name(), why)));
         replicas.passAllOn();
+        ownFollower.passAllOn();
         reads.orderAll();
         calls.close(code, why);
     }
@@ -592,6 +621,7 @@ public final class ClientCore {
         rejections.clear();
         calls.epochBegan();
         replicas.passAllOn();
+        ownFollower.passAllOn();
         reads.orderAll();
         sessions.all().forEach(SessionCore::epochBegan);
         for (NodeConnection connection : connections.all()) {

@@ -39,6 +39,7 @@ public final class IdempotentRequests {
     private final SortedMap<Long, Call> calls = new TreeMap<>();
     private long lastId;
     private int reserved;
+    private int copies;
     /** By {@link Call#node}, so that a silent node holds up no other. May be too full until the next {@link #pump}. */
     private final Map<Integer, ReadWindow> windows = new TreeMap<>();
 
@@ -90,6 +91,15 @@ public final class IdempotentRequests {
 
     /** {@code result} fails only with {@link ClientException}. */
     public void ask(Request request, CompletableFuture<Answer> result) {
+        ask(request, result, !request.own);
+    }
+
+    /** For a read that has passed {@code limits.pending-reads} with an earlier attempt. */
+    void askAgain(Request request, CompletableFuture<Answer> result) {
+        ask(request, result, false);
+    }
+
+    private void ask(Request request, CompletableFuture<Answer> result, boolean limited) {
         long id = nextId();
         Call call = new Call(request, request.question.frame(id), result);
         if (context.isRemoved()) {
@@ -98,7 +108,7 @@ public final class IdempotentRequests {
             fail(call, ErrorCode.NO_QUORUM, "the client is closed");
         } else if (isTooLong(call)) {
             failTooLong(call);
-        } else if (!request.own && isFull()) {
+        } else if (limited && isFull()) {
             fail(call, ErrorCode.BUSY, unanswered() + " requests are unanswered; see limits.pending-reads");
         } else {
             calls.put(id, call);
@@ -121,7 +131,12 @@ public final class IdempotentRequests {
     }
 
     private int unanswered() {
-        return calls.size() + reserved;
+        return calls.size() + reserved - copies;
+    }
+
+    /** A read that is asked of two nodes counts once. */
+    void countCopies(int change) {
+        copies += change;
     }
 
     /** Counts a read that is tried in another way first. It keeps its place, because it may still come here. */
@@ -256,7 +271,11 @@ public final class IdempotentRequests {
             }
         }
         remove(id);
-        finish(call, () -> call.future.complete(answer));
+        if (call.request.own && isRead(call)) {
+            call.future.complete(answer); // a further task would wake the loop's thread for each read
+        } else {
+            finish(call, () -> call.future.complete(answer));
+        }
     }
 
     /** Some kinds of answers need no confirmation. One Byzantine member must not end other requests with them. */

@@ -358,6 +358,11 @@ public final class GroupHost {
         parts.counters.listen(requests, batches);
     }
 
+    public boolean isUpToDateFollower() {
+        Replica replica = started ? current.get() : null;
+        return replica != null && replica.isUpToDateFollower();
+    }
+
     public CompletableFuture<Outcome> queryStale(Bytes query, long position, long timeoutNanos, Executor callbacks) {
         CompletableFuture<Outcome> read = parts.localReads.query(query, position, timeoutNanos, callbacks);
         if (!read.isDone() && started) {

@@ -5,6 +5,7 @@ import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.intake.Backpressure.ClientShare;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.ArrayList;
@@ -24,6 +25,12 @@ public final class PendingReads {
     /** If the protocol merges them. Further queries wait here, where they can expire. */
     private static final int MERGED_ROUNDS = 64;
 
+    /** If the leader is distant. A query that is held back would wait longer than if the client had sent it there. */
+    private static final int DISTANT_ROUNDS = 1_024;
+
+    private static final long DISTANT_NANOS = 5_000_000;
+
+    private final Clock clock;
     private final ClientFrames frames;
     private final Backpressure backpressure;
     private final TreeMap<Long, Round> rounds = new TreeMap<>();
@@ -33,8 +40,19 @@ public final class PendingReads {
     private final TreeMap<Integer, LongConsumer> questions = new TreeMap<>();
 
     private long lastRound;
+    private long lastRoundNanos = DISTANT_NANOS;
 
-    private record Round(List<Read> queries, List<LongConsumer> questions) {}
+    /** How the protocol confirms rounds, which decides how many may be open. */
+    public enum Confirmation {
+        /** Each with its own messages to several members. */
+        SEPARATE,
+        /** All with the same messages, as a Raft leader does. A query that is held back would only miss those. */
+        MERGED,
+        /** Each with one question to the leader. */
+        BY_LEADER
+    }
+
+    private record Round(List<Read> queries, List<LongConsumer> questions, long beganAt) {}
 
     /** One query; {@code share} holds its bytes and its slot. */
     public record Read(ClientConnection from, long id, Bytes query, long deadline, ClientShare share) {
@@ -63,7 +81,8 @@ public final class PendingReads {
         }
     }
 
-    public PendingReads(ClientFrames frames, Backpressure backpressure) {
+    public PendingReads(ClientFrames frames, Backpressure backpressure, Clock clock) {
+        this.clock = clock;
         this.frames = frames;
         this.backpressure = backpressure;
     }
@@ -84,12 +103,9 @@ public final class PendingReads {
     /**
      * Begins a round for all waiting queries and returns its number; null when none waits or enough rounds are open.
      * Queries that waited too long are refused.
-     *
-     * @param merged whether the protocol confirms all waiting rounds with the same messages, as a Raft leader does.
-     *     A query that is held back here would only miss those
      */
-    public @Nullable Long nextRound(long now, boolean merged) {
-        if (noneWaits() || rounds.size() >= (merged ? MERGED_ROUNDS : ROUNDS)) {
+    public @Nullable Long nextRound(long now, Confirmation how) {
+        if (noneWaits() || rounds.size() >= mostRounds(how)) {
             return null;
         }
         expire(now);
@@ -97,10 +113,23 @@ public final class PendingReads {
             return null;
         }
         lastRound++;
-        rounds.put(lastRound, new Round(queue, questions.isEmpty() ? List.of() : List.copyOf(questions.values())));
+        rounds.put(
+                lastRound,
+                new Round(
+                        queue,
+                        questions.isEmpty() ? List.of() : List.copyOf(questions.values()),
+                        clock.monotonicNanos()));
         questions.clear();
         queue = new ArrayList<>();
         return lastRound;
+    }
+
+    private int mostRounds(Confirmation how) {
+        return switch (how) {
+            case SEPARATE -> ROUNDS;
+            case MERGED -> MERGED_ROUNDS;
+            case BY_LEADER -> lastRoundNanos < DISTANT_NANOS ? ROUNDS : DISTANT_ROUNDS;
+        };
     }
 
     private void expire(long now) {
@@ -120,7 +149,11 @@ public final class PendingReads {
 
     private Round end(long round) {
         Round ended = rounds.remove(round);
-        return ended == null ? new Round(List.of(), List.of()) : ended;
+        if (ended == null) {
+            return new Round(List.of(), List.of(), 0);
+        }
+        lastRoundNanos = clock.monotonicNanos() - ended.beganAt();
+        return ended;
     }
 
     public void refuse(long round, int leader) {

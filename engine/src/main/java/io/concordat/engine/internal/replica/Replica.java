@@ -87,6 +87,7 @@ public final class Replica extends ReplicaLoop {
     private final StateExchange exchange;
 
     private volatile Effect.RoleChanged role;
+    private volatile boolean upToDateFollower;
 
     /** Up to this entry the epoch is known to go on. Its first entry never ends it. */
     private long continuing;
@@ -135,7 +136,7 @@ public final class Replica extends ReplicaLoop {
         this.backpressure =
                 new Backpressure(context.limits(), context.parts().pendingBudget(setup), context.parts().counters);
         PendingBundles pending = new PendingBundles(context.frames(), context.limits(), backpressure);
-        this.reads = new PendingReads(context.frames(), backpressure);
+        this.reads = new PendingReads(context.frames(), backpressure, clock);
         this.applier = new Applier(context, start, pending.routes(), new FromApplier());
         this.continuing = Math.max(applier.applied(), context.boundary().index() + 1);
         this.gate = new ApplyGate(context, applier);
@@ -261,6 +262,14 @@ public final class Replica extends ReplicaLoop {
     /** The leader with which the group can commit, 0 for none. */
     public int servingLeader() {
         return readiness.leader();
+    }
+
+    /**
+     * Whether this voter follows a leader, is ready, has synced all its entries, and has executed all that it knows to
+     * be committed. It is only a hint for choosing who answers a read.
+     */
+    public boolean isUpToDateFollower() {
+        return upToDateFollower && !stopped && conditions().all().isEmpty();
     }
 
     /** Free space has fallen below the reserve, or there is room again. */
@@ -502,13 +511,26 @@ public final class Replica extends ReplicaLoop {
         placement.afterInputs();
         leaderWork.afterInputs(role.term());
         batcher.next(now);
-        boolean merged = role.role().leads() && !context.everyMember();
-        Long round = reads.nextRound(now, merged);
+        PendingReads.Confirmation how = confirmationOfReads();
+        Long round = reads.nextRound(now, how);
         while (round != null) {
             step(new Event.ReadRequested(round));
-            round = reads.nextRound(now, merged);
+            round = reads.nextRound(now, how);
         }
+        upToDateFollower = how == PendingReads.Confirmation.BY_LEADER
+                && applier.applied() >= protocol.catchUpIndex()
+                && progress.durable() >= protocol.status().lastIndex();
         ticker.check();
+    }
+
+    private PendingReads.Confirmation confirmationOfReads() {
+        if (context.everyMember() || !context.votes()) {
+            return PendingReads.Confirmation.SEPARATE;
+        }
+        if (role.role().leads()) {
+            return PendingReads.Confirmation.MERGED;
+        }
+        return role.role() == Role.FOLLOWER ? PendingReads.Confirmation.BY_LEADER : PendingReads.Confirmation.SEPARATE;
     }
 
     private final class FromTicker implements Ticker.Owner {

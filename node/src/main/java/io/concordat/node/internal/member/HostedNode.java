@@ -141,6 +141,11 @@ public abstract class HostedNode implements Node, MemberIdentity {
             public int node() {
                 return id();
             }
+
+            @Override
+            public boolean isUpToDateFollower() {
+                return host.isUpToDateFollower(number);
+            }
         });
         synchronized (views) {
             if (observer != null) {

@@ -12,6 +12,7 @@ import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.internal.byzantine.HostileDialer;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.Invariants;
 import io.concordat.simulation.internal.monitor.PaddedCommands;
@@ -453,18 +454,26 @@ public final class SimulatedClient {
         invariants.clients.asks(query);
         long begun = begin();
         long sentAt = cluster.time.now();
-        behaviour
-                .query(client(), query, node, Duration.ofNanos(timeoutNanos), sentAt)
-                .whenComplete((outcome, failure) -> {
-                    finish(() -> "query " + query, sentAt, outcome);
-                    if (!cluster.decisions.newest().hasRemoved(group)) {
-                        invariants.clients.readEnded(outcome, cluster.time.now() - sentAt, timeoutNanos);
-                    }
-                    if (outcome instanceof Outcome.Reply reply) {
-                        answered(query, begun, reply.bytes());
-                    }
-                    then.accept(outcome);
-                });
+        query(query, node, Duration.ofNanos(timeoutNanos)).whenComplete((outcome, failure) -> {
+            finish(() -> "query " + query, sentAt, outcome);
+            if (!cluster.decisions.newest().hasRemoved(group)) {
+                invariants.clients.readEnded(outcome, cluster.time.now() - sentAt, timeoutNanos);
+            }
+            if (outcome instanceof Outcome.Reply reply) {
+                answered(query, begun, reply.bytes());
+            }
+            then.accept(outcome);
+        });
+    }
+
+    /** Half of the reads at a follower go as those of its own program do. */
+    private CompletableFuture<Outcome> query(Bytes query, int node, Duration timeout) {
+        return cluster.find(node)
+                .flatMap(SimulatedNode::host)
+                .map(host -> new EmbeddedMember(host, node, group))
+                .filter(member -> member.isUpToDateFollower() && random.chance(0.5))
+                .map(member -> member.through(client(), timeout).query(query))
+                .orElseGet(() -> behaviour.query(client(), query, node, timeout, cluster.time.now()));
     }
 
     private void answered(Bytes query, long begun, Bytes answer) {
