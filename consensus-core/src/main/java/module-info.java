@@ -66,6 +66,14 @@ module io.concordat.core {
             io.concordat.client,
             io.concordat.engine,
             io.concordat.simulation;
+    exports io.concordat.memory.internal to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.node,
+            io.concordat.remote,
+            io.concordat.simulation;
+    exports io.concordat.memory.internal.legacy to
+            io.concordat.client;
     exports io.concordat.runtime.internal to
             io.concordat.client,
             io.concordat.engine,

@@ -140,6 +140,10 @@ public final class Main implements Runnable {
             // The stderr of a command is for its errors; only a node logs there. Simulated disks fail all the time.
             boolean simulated = args.length > 0 && args[0].equals("sim");
             System.setProperty(QuietLogging.LEVEL, simulated ? "OFF" : "ERROR");
+            boolean setsLimits = args.length > 0
+                    && List.of("init", "found", "join", "restore", "config", "group", "change")
+                            .contains(args[0]);
+            System.setProperty(QuietLogging.NOTES, Boolean.toString(setsLimits));
         }
         NameCache.shortTimes().forEach(Security::setProperty);
         StandardOutput stdout = new StandardOutput();

@@ -11,6 +11,8 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import io.concordat.cli.internal.PlainText;
+import io.concordat.memory.internal.LimitLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -22,6 +24,9 @@ import java.time.temporal.ChronoUnit;
 public final class QuietLogging extends ContextAwareBase implements Configurator {
     /** System property: the level from which on lines are logged; INFO when absent. */
     static final String LEVEL = "concordat.log";
+
+    /** System property: if true, the lines of {@link LimitLog} appear as notes, whatever the level. */
+    static final String NOTES = "concordat.log.notes";
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
@@ -44,6 +49,9 @@ public final class QuietLogging extends ContextAwareBase implements Configurator
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.toLevel(System.getProperty(LEVEL), Level.INFO));
         root.addAppender(stderr);
+        if (Boolean.getBoolean(NOTES)) {
+            context.getLogger(LimitLog.class).setLevel(Level.INFO);
+        }
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
@@ -57,6 +65,10 @@ public final class QuietLogging extends ContextAwareBase implements Configurator
     static final class LogLine extends LayoutBase<ILoggingEvent> {
         @Override
         public String doLayout(ILoggingEvent event) {
+            if (event.getLoggerName().equals(LimitLog.class.getName()) && Boolean.getBoolean(NOTES)) {
+                return (Level.WARN.equals(event.getLevel()) ? "WARNING: " : "note: ")
+                        + PlainText.line(event.getFormattedMessage()) + "\n";
+            }
             StringBuilder line = new StringBuilder(160)
                     .append(Instant.ofEpochMilli(event.getTimeStamp()).truncatedTo(ChronoUnit.MILLIS))
                     .append(' ')

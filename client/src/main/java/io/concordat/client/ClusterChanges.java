@@ -14,7 +14,6 @@ import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Release;
-import io.concordat.change.internal.RoomSearch;
 import io.concordat.change.internal.Succession;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
@@ -24,6 +23,7 @@ import io.concordat.client.internal.change.ApprovedEdit;
 import io.concordat.client.internal.change.ChangeDeadline;
 import io.concordat.client.internal.change.CommonVersions;
 import io.concordat.client.internal.change.FirstMove;
+import io.concordat.client.internal.change.GroupCreation;
 import io.concordat.client.internal.change.GroupEdits;
 import io.concordat.client.internal.change.Poll;
 import io.concordat.client.internal.change.RunningChange;
@@ -462,8 +462,9 @@ public final class ClusterChanges {
     /**
      * Adds a group that mounts {@code services}. Without services, it runs the state machine that the nodes' program
      * has registered under {@code name}. If the heap of the nodes has no room for one more state, the groups divide
-     * the room that they have: {@code limits.state-bytes} is lowered in the same change. Beyond eight groups it is
-     * halved, if their states allow that, so that the next additions need not lower it.
+     * that heap: {@code limits.state-bytes} is lowered in the same change. Beyond eight groups it is halved, so that
+     * the next additions need not lower it, unless a group, key or etcd store would reach 80 % of its limit. The log
+     * names each limit that changes, and whoever is left that full.
      */
     public CompletableFuture<Configuration> addGroup(String name, List<String> services, Duration timeout) {
         return adding((next, survey) -> GroupEdits.added(next, name, services, new CommonVersions(survey)), timeout);
@@ -501,26 +502,17 @@ public final class ClusterChanges {
 
     private CompletableFuture<Configuration> adding(
             BiFunction<Configuration, Survey, Configuration> add, Duration timeout) {
-        return adding(add, new RoomSearch(), timeout);
+        return creating(new GroupCreation(add), timeout);
     }
 
-    private CompletableFuture<Configuration> adding(
-            BiFunction<Configuration, Survey, Configuration> add, RoomSearch room, Duration timeout) {
+    private CompletableFuture<Configuration> creating(GroupCreation creation, Duration timeout) {
         long deadline = context.deadline(timeout);
-        CompletableFuture<Configuration> attempt = change(
-                (next, survey) ->
-                        room.limited(add.apply(next, survey), next.groups().size()),
-                timeout);
+        CompletableFuture<Configuration> attempt = change(creation, timeout);
         return Futures.cancelling(attempt, attempt.exceptionallyCompose(failure -> {
-            if (!(Futures.cause(failure) instanceof ClientException refused && refused.code() == ErrorCode.USAGE)) {
-                return CompletableFuture.failedFuture(failure);
-            }
-            String reason = RequestFailures.reason(refused);
-            if (room.continuesAfter(reason)) {
-                return adding(add, room, Duration.ofNanos(deadline - context.now()));
-            }
-            return CompletableFuture.failedFuture(
-                    reason.equals(room.obstacle()) ? failure : new ClientException(ErrorCode.USAGE, room.obstacle()));
+            Throwable last = creation.finalFailure(failure);
+            return last == null
+                    ? creating(creation, Duration.ofNanos(deadline - context.now()))
+                    : CompletableFuture.failedFuture(last);
         }));
     }
 

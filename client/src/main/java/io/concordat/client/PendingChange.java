@@ -9,7 +9,8 @@ import java.util.List;
  * A change that waits for administrators.
  *
  * @param difference to the present configuration, as {@link io.concordat.change.ConfigurationDifference} describes it.
- *     This client has computed it, so neither a member nor the proposer can hide a part
+ *     The limits that change with it follow. This client has computed it, so neither a member nor the proposer can
+ *     hide a part
  * @param approvers those whose approval at least one correct voter holds
  * @param needed the present value of {@code admin.approvals}
  */

@@ -15,9 +15,10 @@ import io.concordat.files.HostAddress;
 import io.concordat.files.NewMember;
 import io.concordat.files.NodeFile;
 import io.concordat.files.OutputDirectory;
+import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.code.ConfigurationChecks;
-import io.concordat.node.internal.directory.InitialLimits;
+import io.concordat.node.internal.directory.ChosenSettings;
 import io.concordat.node.internal.directory.InitialSettings;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.remote.Protocols;
@@ -90,15 +91,14 @@ public record ClusterInit(
         ConfigurationChecks.ofPriorities(cluster.settings(), cluster.roster());
         return OutputDirectory.fill(directory, () -> {
             writeAll(cluster, keys, programs, client, admin);
+            new ChosenSettings(settingsOf(ConfigKey.Scope.CLUSTER), settings).logConsequences(cluster, ofNodes());
             return cluster;
         });
     }
 
     private Settings ofNodes() {
         TreeMap<String, String> own = settingsOf(ConfigKey.Scope.NODE);
-        TreeMap<String, String> chosen = settingsOf(ConfigKey.Scope.CLUSTER);
-        chosen.putAll(own);
-        own.putAll(InitialLimits.heapFor(chosen));
+        own.putAll(new ChosenSettings(settingsOf(ConfigKey.Scope.CLUSTER), own).grownHeap());
         return Settings.of(own);
     }
 
@@ -230,7 +230,7 @@ public record ClusterInit(
             }
         });
         if (scope == ConfigKey.Scope.NODE) {
-            InitialLimits.addToNode(found);
+            MemoryPlan.completeNode(found);
         }
         if (insecure && scope == ConfigKey.Scope.CLUSTER) {
             found.put("tls", "false");

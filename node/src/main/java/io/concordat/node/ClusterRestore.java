@@ -23,12 +23,15 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
-import io.concordat.files.HeapBudget;
 import io.concordat.files.HostAddress;
 import io.concordat.files.NodeFile;
 import io.concordat.files.OutputDirectory;
+import io.concordat.memory.internal.Consequences;
+import io.concordat.memory.internal.HeapDemand;
+import io.concordat.memory.internal.LimitLog;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.code.ConfigurationChecks;
+import io.concordat.node.internal.directory.InitialSettings;
 import io.concordat.node.internal.restore.BackupSnapshots;
 import io.concordat.node.internal.restore.FloorChoice;
 import io.concordat.node.internal.restore.SuccessorCluster;
@@ -156,9 +159,9 @@ public final class ClusterRestore {
             EpochHistory past = backup.head().history();
             Configuration saved = Succession.atHome(backup.configuration(), past);
             ClusterInit layout = layout(directory, saved);
-            Settings own = Settings.of(layout.settingsOf(ConfigKey.Scope.NODE));
+            Settings given = Settings.of(layout.settingsOf(ConfigKey.Scope.NODE));
             Configuration wanted = wanted(saved, layout);
-            HeapBudget.check(wanted.settings(), wanted.groups().size(), ConfigKeys.bytes(own, "jvm.heap"));
+            Settings own = InitialSettings.ofNewMember(HeapDemand.of(wanted), given);
             ConfigurationChecks.ofFrames(frames(wanted), frames(saved));
 
             SortedMap<Path, ClientFile> clients = clients(layout.nodes(), wanted.settings());
@@ -182,6 +185,9 @@ public final class ClusterRestore {
                                 directory,
                                 cluster,
                                 group -> fitting(snapshots.of(group).load(), group.name(), saved, wanted));
+                Consequences consequences = Consequences.between(saved, wanted);
+                LimitLog.write(new Consequences(consequences.limits(), List.of()));
+                Consequences.beyondSnapshots(Settings.NONE, wanted.settings()).forEach(warnings);
                 return cluster.result(indexes);
             });
         }

@@ -118,7 +118,8 @@ public final class Founding {
         });
     }
 
-    private static Result result(boolean fresh) {
+    private Result result(boolean fresh) {
+        terms.logConsequences();
         return fresh ? Result.FOUNDED : Result.WITHOUT_NONCE;
     }
 

@@ -10,7 +10,6 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.TypedGroup;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.MachineOfType;
 import io.concordat.change.internal.MachineVersions;
 import io.concordat.change.internal.RemovedGroup;
@@ -27,6 +26,8 @@ import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.memory.internal.KeyShare;
+import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.local.GroupDiagnosis;
 import io.concordat.node.internal.local.LocalClients;
@@ -236,7 +237,7 @@ public final class TestCluster implements AutoCloseable {
             }));
             String protocol = ClusterFile.protocolName(ConfigKeys.text(Settings.of(settings), "protocol"));
             TestCluster started = new TestCluster(
-                    LocalSetup.of(cluster, protocol, Settings.of(GroupLimits.expanded(settings, Settings.NONE))),
+                    LocalSetup.of(cluster, protocol, Settings.of(KeyShare.following(settings, Settings.NONE))),
                     program);
             started.types.addAll(types.keySet());
             try {
@@ -596,13 +597,8 @@ public final class TestCluster implements AutoCloseable {
             case "services" -> inForce(changes.addServices("main", names, CHANGE));
             case "groups" -> inForce(changes.addGroups(names, CHANGE));
             default ->
-                change(next -> {
-                    TreeMap<String, String> values =
-                            new TreeMap<>(next.settings().values());
-                    values.putAll(ConfigKeys.expanded(
-                            GroupLimits.expanded(Map.of(key, value), next.settings()), next.settings()));
-                    return next.withSettings(ConfigKeys.explicit(Settings.of(values)));
-                });
+                change(next -> next.withSettings(ConfigKeys.explicit(
+                        ConfigRefused.planned(() -> MemoryPlan.changed(next.settings(), Map.of(key, value))))));
         };
     }
 

@@ -101,6 +101,21 @@ class FoundingTest {
         foundWithOneMistake("raft");
     }
 
+    @Test
+    void aHeapThatGrowsOnlyForLargeCommandsStaysOutOfTheFingerprint() throws IOException {
+        String state = "limits.state-bytes";
+        Founding grown = with(Map.of("groups", "tally", state, "200MiB"));
+        grown.found(a);
+
+        assertThat(Files.readString(a.resolve("node.toml"))).contains("699MiB");
+        assertThat(grown.fingerprint())
+                .isNotEqualTo(with(Map.of("groups", "tally", state, "200MiB", "jvm.heap", "699MiB"))
+                        .fingerprint());
+        assertThat(with(Map.of("groups", "tally", state, "1GiB")).fingerprint())
+                .isEqualTo(with(Map.of("groups", "tally", state, "1GiB", "jvm.heap", "2457MiB"))
+                        .fingerprint());
+    }
+
     private void foundWithOneMistake(String protocol) throws Exception {
         Founding founding = new Founding(protocol, lines, admin, SETTINGS);
         for (String name : NAMES.subList(0, 3)) {

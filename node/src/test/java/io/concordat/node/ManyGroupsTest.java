@@ -146,7 +146,7 @@ class ManyGroupsTest {
     }
 
     @Test
-    void aNinthGroupHalvesTheLimitOnlyAsFarAsTheStatesAllow() throws Exception {
+    void aNinthGroupDividesTheHeapExactlyIfAStateForbidsHalving() throws Exception {
         Map<String, String> settings = Map.of(
                 "groups",
                 "a,b,c,d,e,f,g",
@@ -168,7 +168,7 @@ class ManyGroupsTest {
             }
             for (String name : List.of("h", "i", "j")) {
                 assertThat(cluster.admin.addGroup(name, List.of()).settings().values())
-                        .containsEntry("limits.state-bytes", "5MiB");
+                        .containsEntry("limits.state-bytes", name.equals("h") ? "6MiB" : "5MiB");
             }
         }
     }

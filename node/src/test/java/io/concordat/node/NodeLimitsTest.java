@@ -21,9 +21,12 @@ import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
-import io.concordat.files.HeapBudget;
 import io.concordat.files.NodeFile;
-import io.concordat.node.internal.directory.InitialLimits;
+import io.concordat.memory.internal.HeapDemand;
+import io.concordat.memory.internal.KeyShare;
+import io.concordat.memory.internal.MemoryPlan;
+import io.concordat.node.internal.directory.ChosenSettings;
+import io.concordat.node.internal.directory.InitialSettings;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.member.NodeHeap;
 import java.nio.file.Path;
@@ -101,8 +104,8 @@ class NodeLimitsTest {
 
     private static Settings ofInit(String command, int groups, String heap) {
         TreeMap<String, String> agreed = new TreeMap<>(Map.of(CommandLimits.KEY, command));
-        InitialLimits.addToCluster(agreed, groups, Settings.of(Map.of("jvm.heap", heap)));
-        return Settings.of(agreed);
+        return InitialSettings.plan(agreed, groups, Settings.of(Map.of("jvm.heap", heap)))
+                .settings();
     }
 
     @ParameterizedTest
@@ -122,9 +125,9 @@ class NodeLimitsTest {
                         ConfigRefused.class, e -> assertThat(e.expected()).contains("jvm.heap = 839MiB"));
         Settings large = ofInit("32MiB", 1, "839MiB");
 
-        assertThatThrownBy(() -> HeapBudget.checkJvm(Settings.NONE, large, 256 * MIB))
+        assertThatThrownBy(() -> MemoryPlan.ofCommands(Settings.NONE, large, 256 * MIB))
                 .hasMessageContaining("this JVM has 256MiB");
-        HeapBudget.checkJvm(large, large, 256 * MIB);
+        MemoryPlan.ofCommands(large, large, 256 * MIB);
     }
 
     @Test
@@ -136,12 +139,12 @@ class NodeLimitsTest {
 
         assertThat(GroupLimits.usual(agreed)).isEqualTo(new GroupLimits(1_024 * MIB, 512 * MIB));
         assertThat(ConfigKeys.limits(agreed).pendingBytes()).isEqualTo(Limits.DEFAULTS.pendingBytes());
-        assertThat(HeapBudget.spare(
-                        agreed, 2, NodeFile.read(directory.resolve("node-1")).heapBytes()))
+        assertThat(new HeapDemand(agreed, 2)
+                        .spare(NodeFile.read(directory.resolve("node-1")).heapBytes()))
                 .isBetween(16 * MIB, 32 * MIB);
-        assertThat(InitialLimits.heapFor(Map.of(GroupLimits.STATE, "1GiB", "jvm.heap", "1GiB")))
+        assertThat(new ChosenSettings(Map.of(GroupLimits.STATE, "1GiB"), Map.of("jvm.heap", "1GiB")).grownHeap())
                 .isEmpty();
-        assertThat(InitialLimits.heapFor(Map.of(GroupLimits.STATE, "300MiB")))
+        assertThat(new ChosenSettings(Map.of(GroupLimits.STATE, "300MiB"), Map.of()).grownHeap())
                 .as("it fits beside smaller queues")
                 .isEmpty();
     }
@@ -172,7 +175,7 @@ class NodeLimitsTest {
                 new Roster("raft", List.of(member)), List.of(), List.of(group(0)), Settings.NONE, 4);
         for (int groups = 1; groups < 16; groups++) {
             now = now.withGroup(group(groups));
-            now = GroupLimits.loweredTo(now, GroupLimits.dividedMebibytes(now, groups));
+            now = now.withSettings(KeyShare.withStateLowered(now, 255 / (groups + 1) * MIB));
             GroupLimits limits = GroupLimits.usual(now.settings());
             assertThat(limits.perClient()).isEqualTo(limits.state() / 2);
         }
@@ -187,7 +190,8 @@ class NodeLimitsTest {
         for (int connections : new int[] {100, 4_000}) {
             TreeMap<String, String> agreed = new TreeMap<>();
             agreed.put("limits.connections", "" + connections);
-            InitialLimits.addToCluster(agreed, 1, Settings.NONE);
+            agreed.putAll(
+                    InitialSettings.plan(agreed, 1, Settings.NONE).settings().values());
 
             assertThat(agreed).containsEntry("limits.connections-per-client", "" + connections / 4 * 3);
         }
@@ -196,9 +200,9 @@ class NodeLimitsTest {
     @Test
     void initLeavesRoomForChangesAndForHundredsOfClientsOfOneKey() {
         TreeMap<String, String> agreed = new TreeMap<>();
-        InitialLimits.addToCluster(agreed, 31, Settings.NONE);
+        agreed.putAll(InitialSettings.plan(agreed, 31, Settings.NONE).settings().values());
 
-        assertThat(HeapBudget.spare(Settings.of(agreed), 31, 512 * MIB)).isGreaterThanOrEqualTo(15 * MIB);
+        assertThat(new HeapDemand(Settings.of(agreed), 31).spare(512 * MIB)).isGreaterThanOrEqualTo(15 * MIB);
         assertThat(ConfigKeys.limits(Settings.of(agreed)).connectionsPerClient())
                 .isGreaterThan(500);
     }

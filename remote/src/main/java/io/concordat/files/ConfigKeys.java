@@ -19,6 +19,7 @@ import io.concordat.change.internal.Rotation;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
+import io.concordat.memory.internal.MemoryPlan;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.Collection;
@@ -152,7 +153,7 @@ public final class ConfigKeys {
                     .means("The memory that the state of one group may use. An entry counts with its key"
                             + " and value, plus 65 bytes, or 160 if those exceed 254 bytes. Set it alone for more"
                             + " room: the share of a key follows, and in a new cluster"
-                            + " usually also jvm.heap."),
+                            + " so does jvm.heap. A snapshot holds about 24GiB."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes-per-client", "128MiB", "1MiB to 64GiB")
                     .means("The part of a group's state that the commands of one client key may fill. While it"
                             + " is the default or half of limits.state-bytes, it follows that limit, and under Raft"
@@ -465,18 +466,12 @@ public final class ConfigKeys {
 
     /** As {@link CommandLimits#expanded}, for checked values. Throws {@link ConfigRefused}. */
     public static SortedMap<String, String> expanded(Map<String, String> chosen, Settings present) {
-        try {
-            return CommandLimits.expanded(chosen, present);
-        } catch (IllegalArgumentException e) {
-            throw ConfigRefused.usage(String.valueOf(e.getMessage()), "");
-        }
+        return ConfigRefused.planned(() -> CommandLimits.expanded(chosen, present));
     }
 
     /** The {@link #explicit} settings after {@code chosen} is set, with the limits that follow from it. */
     public static Settings changed(Settings present, Map<String, String> chosen) {
-        TreeMap<String, String> values = new TreeMap<>(present.values());
-        values.putAll(expanded(GroupLimits.expanded(chosen, present), present));
-        Settings next = explicit(Settings.of(values));
+        Settings next = explicit(ConfigRefused.planned(() -> MemoryPlan.changed(present, chosen)));
         checkNewLimits(present, next);
         return next;
     }

@@ -1,6 +1,9 @@
 package io.concordat.files;
 
 import io.concordat.error.ErrorCode;
+import io.concordat.memory.internal.MemoryPlan;
+import io.concordat.memory.internal.PlanRefused;
+import java.util.function.Supplier;
 
 /** A file, key or value that cannot be used; the message is for the person who wrote it. */
 @SuppressWarnings("deprecation")
@@ -18,6 +21,17 @@ public final class ConfigRefused extends io.concordat.node.config.ConfigRefused 
 
     public static ConfigRefused usage(String message, String expected) {
         return new ConfigRefused(ErrorCode.USAGE, message, expected);
+    }
+
+    /** The result of a step of the {@link MemoryPlan}, whose refusal becomes one of this class. */
+    public static <T> T planned(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (PlanRefused e) {
+            throw usage(e.problem, e.expected);
+        } catch (IllegalArgumentException e) {
+            throw usage(String.valueOf(e.getMessage()), "");
+        }
     }
 
     @Override

@@ -162,26 +162,13 @@ public final class ConfigCommand {
             }
         }
         options.apply(admin -> {
-            Settings before =
-                    values.containsKey("groups") ? admin.configuration().settings() : null;
             if (values.getOrDefault("protocol", "").strip().equalsIgnoreCase("pbft")) {
                 options.key().beforeRevoking(admin.configuration(), EnrolledClient::isOfSecret);
             }
             Configuration now = values.size() == 1 ? admin.set(words.get(0), words.get(1)) : admin.set(values);
-            if (before != null) {
-                noteDividedState(before, now.settings());
-            }
+
             return report(admin.first(), now, List.copyOf(values.keySet()), options.output);
         });
-    }
-
-    static void noteDividedState(Settings before, Settings now) {
-        String key = "limits.state-bytes";
-        if (ConfigKeys.bytes(now, key) < ConfigKeys.bytes(before, key)) {
-            Output.say("The groups share the heap of a node, so " + key + " was lowered from "
-                    + ConfigKeys.text(before, key) + " to " + ConfigKeys.text(now, key)
-                    + " for each group. Use limits.state-by-group to divide the heap differently.");
-        }
     }
 
     @Command(name = "unset", description = "Reset an agreed setting to its default, in the running cluster.")

@@ -4,15 +4,15 @@ import io.concordat.cli.Output;
 import io.concordat.config.Settings;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
-import io.concordat.node.internal.directory.InitialLimits;
+import io.concordat.node.internal.directory.InitialSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -35,8 +35,8 @@ final class ConfigurationPage {
     private ConfigurationPage() {}
 
     static String markdown() throws IOException {
-        SortedMap<String, String> ofInit = new TreeMap<>();
-        InitialLimits.addToCluster(ofInit, 1, Settings.NONE);
+        SortedMap<String, String> ofInit =
+                InitialSettings.plan(Map.of(), 1, Settings.NONE).settings().values();
         Function<ConfigKey, String> row = key -> String.format(
                 "| `%s` | %s | %s | %s | %s |",
                 key.name(),

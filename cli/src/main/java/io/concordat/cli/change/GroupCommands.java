@@ -69,12 +69,7 @@ public final class GroupCommands {
                     List<String> given,
             @Mixin ChangeOptions options) {
         List<String> names = given == null ? List.of() : given;
-        Configuration now = options.apply(admin -> {
-            Configuration before = admin.configuration();
-            Configuration after = admin.createGroups(type, names);
-            ConfigCommand.noteDividedState(before.settings(), after.settings());
-            return after;
-        });
+        Configuration now = options.apply(admin -> admin.createGroups(type, names));
         options.output.result(
                 Json.object("type", type, "groups", names, "epoch", now.epoch()),
                 (names.isEmpty() ? "the type " + type + " is registered" : "created " + String.join(", ", names))

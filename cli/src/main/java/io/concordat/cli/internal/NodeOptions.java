@@ -4,12 +4,13 @@ import io.concordat.config.Settings;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
 import io.concordat.node.NodeProcesses.NodeMemory;
-import io.concordat.node.internal.directory.InitialLimits;
+import io.concordat.node.internal.directory.ChosenSettings;
 import io.concordat.remote.internal.forming.FormSettings;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -52,7 +53,7 @@ public final class NodeOptions {
         boolean forms = FormSettings.forms(settings) && Files.notExists(home.resolve(NodeFile.NAME));
         if (forms) {
 
-            settings.putAll(InitialLimits.heapFor(settings));
+            settings.putAll(new ChosenSettings(settings, Map.of()).grownHeap());
         }
         settings.keySet().retainAll(List.of("jvm.heap"));
         NodeFile own = forms ? new NodeFile(0, Settings.NONE) : NodeFile.read(home);

@@ -101,6 +101,20 @@ class ApprovalsTest {
     }
 
     @Test
+    @Order(3)
+    void twoAdministratorsPlanTheSameCreationAndSeeItsLimits() {
+        try (ConcordatAdmin a = admin("a");
+                ConcordatAdmin b = admin("b")) {
+            assertThatThrownBy(() -> a.addGroup("more", List.of("counter"))).isInstanceOf(ApprovalsNeeded.class);
+            assertThat(b.pendingChanges().get(0).difference())
+                    .anyMatch(line -> line.contains("limits.state-bytes") && line.contains("127MiB"))
+                    .anyMatch(line -> line.contains("limits.state-bytes-per-client"));
+            assertThat(b.addGroup("more", List.of("counter")).settings().values())
+                    .containsEntry("limits.state-bytes", "127MiB");
+        }
+    }
+
+    @Test
     @Order(4)
     void rightsBindAnAdministratorAndItsBackups() {
         try (ConcordatAdmin a = admin("a");

@@ -3,13 +3,13 @@ package io.concordat.change.internal;
 import io.concordat.change.Configuration;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
-import io.concordat.config.internal.ByteSizes;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,15 +36,24 @@ public record GroupLimits(long state, long perClient) {
 
     /** From the agreed settings. */
     public static GroupLimits of(Settings agreed, String group) {
-        Long own = byGroup(agreed).get(group);
-        return own == null ? usual(agreed) : usual(agreed).scaledTo(own);
+        return ofEach(agreed).apply(group);
+    }
+
+    /** As {@link #of}, for many groups: it reads the settings once. */
+    public static Function<String, GroupLimits> ofEach(Settings agreed) {
+        Map<String, Long> bounds = byGroup(agreed);
+        GroupLimits usual = usual(agreed);
+        return group -> {
+            Long own = bounds.get(group);
+            return own == null ? usual : usual.scaledTo(own);
+        };
     }
 
     /**
      * Whether {@link #perClient} is its default, or half of the state. A configuration does not record which values
      * were chosen, so any other value counts as chosen.
      */
-    boolean hasUsualShare() {
+    public boolean hasUsualShare() {
         return isHalved() || hasDefaultShare();
     }
 
@@ -53,26 +62,8 @@ public record GroupLimits(long state, long perClient) {
     }
 
     /** {@code init} rounds down to whole MiB. */
-    private boolean isHalved() {
+    public boolean isHalved() {
         return perClient == state / 2 || perClient == Math.max(1, state / 2 / LEAST) * LEAST;
-    }
-
-    /**
-     * What to store so that {@code chosen} takes effect in {@code present}: a usual share of a key follows {@link
-     * #STATE}. The default share is only ever raised, because earlier releases let a key fill a small state with it.
-     */
-    public static SortedMap<String, String> expanded(Map<String, String> chosen, Settings present) {
-        SortedMap<String, String> all = new TreeMap<>(chosen);
-        GroupLimits before = usual(present);
-        if (all.containsKey(STATE) && before.hasUsualShare()) {
-            long state = usual(Settings.of(all)).state;
-            long half = Math.max(LEAST, state / 2);
-            boolean rises = state > before.state && half > before.perClient;
-            if (rises || (state < before.state && !before.hasDefaultShare())) {
-                all.putIfAbsent(PER_CLIENT, ByteSizes.exact(half));
-            }
-        }
-        return all;
     }
 
     /** One client key keeps its part of the state. */
@@ -137,35 +128,8 @@ public record GroupLimits(long state, long perClient) {
                 + "'; expected each group once, with 1MiB to 64GiB, as in main=64MiB,ledger=1GiB";
     }
 
-    /**
-     * The usual bound, in whole MiB, with which the groups of {@code next} need no more heap than {@code groupsBefore}
-     * did. Groups with a bound of their own keep it.
-     */
-    public static long dividedMebibytes(Configuration next, int groupsBefore) {
-        int own = byGroup(next.settings()).size();
-        int added = next.groups().size() - groupsBefore;
-        long room = usual(next.settings()).state * (groupsBefore - own) - added * OF_AN_EMPTY_GROUP;
-        return Math.max(1, room / Math.max(1, next.groups().size() - own) / LEAST);
-    }
-
-    /** {@code next} with a usual bound of at most so many MiB. A client key keeps at least its part. */
-    public static Configuration loweredTo(Configuration next, long mebibytes) {
-        GroupLimits before = usual(next.settings());
-        long state = Math.min(before.state, mebibytes * LEAST);
-        // The next division starts from this value, so any rounding would add up.
-        long share = before.isHalved() ? Math.max(LEAST, state / 2) : before.scaledTo(state).perClient;
-        TreeMap<String, String> values = new TreeMap<>(next.settings().values());
-        values.put(STATE, ByteSizes.exact(state));
-        // A share above the whole state still means all of it, and a default that stays can follow the state later.
-        // A scaled default would count as chosen, and suddenly bind the programs that own their groups.
-        if (before.perClient <= before.state && (before.isHalved() || !hasOwners(next))) {
-            values.put(PER_CLIENT, ByteSizes.exact(share));
-        }
-        return next.withSettings(Settings.of(values));
-    }
-
     /** Whether some keys may fill a whole group. */
-    static boolean hasOwners(Configuration configuration) {
+    public static boolean hasOwners(Configuration configuration) {
         return configuration.revision() >= REVISION
                 && !configuration.roster().byzantine()
                 && usual(configuration.settings()).hasUsualShare();

@@ -5,6 +5,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
+import io.concordat.memory.internal.MemoryReport;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -14,13 +15,25 @@ import java.util.TreeMap;
  * @param configuration in which its group 0 runs; in epoch 0, what its own files say
  * @param clusterNanos the time of the last batch that group 0 has executed here
  * @param groups by their numbers
+ * @param memory comes last, where clients of release 0.6 and older ignore it
  */
 public record NodeReport(
         int node,
         Configuration configuration,
         long clusterNanos,
         Abilities abilities,
-        SortedMap<Integer, Progress> groups) {
+        SortedMap<Integer, Progress> groups,
+        MemoryReport memory) {
+    /** As release 0.6 and older report. */
+    public NodeReport(
+            int node,
+            Configuration configuration,
+            long clusterNanos,
+            Abilities abilities,
+            SortedMap<Integer, Progress> groups) {
+        this(node, configuration, clusterNanos, abilities, groups, MemoryReport.NONE);
+    }
+
     /**
      * One group at the node.
      *
@@ -40,17 +53,12 @@ public record NodeReport(
     public Bytes encode() {
         ByteWriter out =
                 new ByteWriter(4_096).u32(node).sized(configuration.encode()).u64(clusterNanos);
-        return abilities
-                .encode(out)
-                .list(groups.entrySet(), (each, to) -> {
-                    Progress group = each.getValue();
-                    to.u32(each.getKey())
-                            .u64(group.epoch())
-                            .flag(group.settled())
-                            .u64(group.appliedIndex());
-                    to.sized(Bytes.utf8(group.waiting()));
-                })
-                .toBytes();
+        abilities.encode(out).list(groups.entrySet(), (each, to) -> {
+            Progress group = each.getValue();
+            to.u32(each.getKey()).u64(group.epoch()).flag(group.settled()).u64(group.appliedIndex());
+            to.sized(Bytes.utf8(group.waiting()));
+        });
+        return memory.encode(out).toBytes();
     }
 
     public static NodeReport decode(ByteReader in) throws MalformedException {
@@ -59,7 +67,8 @@ public record NodeReport(
                 Configuration.decode(in.sized(Configuration.MAX_BYTES)),
                 in.u64(),
                 Abilities.decode(in),
-                groups(in));
+                groups(in),
+                MemoryReport.decode(in));
     }
 
     private static SortedMap<Integer, Progress> groups(ByteReader in) throws MalformedException {

@@ -1,7 +1,6 @@
 package io.concordat.jepsen.run;
 
 import io.concordat.files.ConfigKeys;
-import io.concordat.files.HeapBudget;
 import io.concordat.jepsen.check.Checker;
 import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
@@ -23,6 +22,7 @@ import io.concordat.jepsen.nemesis.Nemeses.Selection;
 import io.concordat.jepsen.nemesis.NemesisContext;
 import io.concordat.jepsen.workload.ClusterWorkload;
 import io.concordat.jepsen.workload.OperationRecorder;
+import io.concordat.memory.internal.MemoryPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -35,7 +35,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -121,8 +120,8 @@ public final class TestRun {
     private TestedCluster cluster(FaultTools tools) throws IOException {
         Map<String, String> settings = new HashMap<>(Map.of("jvm.heap", "256MiB", "snapshot.every-commands", "300"));
         // The fault "memory" restarts nodes with the least heap there may be.
-        settings.putAll(HeapBudget.fitting(
-                new TreeMap<>(), 1, ConfigKeys.named("jvm.heap").least()));
+        settings.putAll(
+                MemoryPlan.reducedDefaults(1, ConfigKeys.named("jvm.heap").least()));
         settings.put("services", String.join(",", workload.services()));
         settings.putAll(plan.settings());
         TestedCluster.Layout layout = new TestedCluster.Layout(

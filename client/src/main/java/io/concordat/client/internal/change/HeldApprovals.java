@@ -13,6 +13,7 @@ import io.concordat.change.internal.Proposal;
 import io.concordat.client.ApprovalsNeeded;
 import io.concordat.client.PendingChange;
 import io.concordat.error.internal.Advice;
+import io.concordat.memory.internal.Consequences;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,7 +44,10 @@ record HeldApprovals(Configuration present, SortedMap<Integer, Approvals> byNode
     PendingChange pending(Configuration next) {
         return new PendingChange(
                 next,
-                ConfigurationDifference.between(present, next),
+                Stream.concat(
+                                ConfigurationDifference.between(present, next).stream(),
+                                Consequences.implied(present, next).stream())
+                        .toList(),
                 ApprovalRules.administrators(present).stream()
                         .filter(administrator -> isAttested(administrator, next.digest()))
                         .toList(),

@@ -29,6 +29,8 @@ import io.concordat.client.internal.reads.IdempotentRequests;
 import io.concordat.client.internal.reads.IdempotentRequests.FrameFactory;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
+import io.concordat.memory.internal.Consequences;
+import io.concordat.memory.internal.LimitLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +94,8 @@ public final class RunningChange {
     private long tickedAt = Long.MIN_VALUE;
     private long comparedEpoch = -1;
     private @Nullable Configuration decided;
+    /** Of the last proposal. Evaluated only after the members have checked its settings. */
+    private Supplier<Consequences> consequences = () -> Consequences.NONE;
 
     /** What this key has approved. Other administrators may complete that change. */
     private @Nullable Configuration approved;
@@ -149,6 +154,10 @@ public final class RunningChange {
     }
 
     private void fail(Throwable cause) {
+        if (cause instanceof ApprovalsNeeded) {
+            // The pending change lists the limits itself.
+            LimitLog.write(new Consequences(List.of(), consequences.get().warnings()));
+        }
         Configuration certain = decided == null ? certified() : decided;
         if (certain != null) {
             result.completeExceptionally(new ClientException(
@@ -190,8 +199,7 @@ public final class RunningChange {
     private void plan(Survey survey) {
         Configuration won = certified();
         if (won != null) {
-            decided = won;
-            awaitInForce(won);
+            enter(won);
             return;
         }
         // The search for the leader must not wait for them a second time.
@@ -226,6 +234,7 @@ public final class RunningChange {
             round();
             return;
         }
+        consequences = () -> Consequences.ofChange(present, next, survey.memory());
         long expires = survey.reached(NodeReport::clusterNanos) + VALID_NANOS;
         Proposal proposal = new Proposal(
                 edit.isExact() ? next : sparingGroups(present, next),
@@ -534,8 +543,7 @@ public final class RunningChange {
         }
         order(id -> Messages.change(context, id, encoded, context.timeoutMillis(deadline.at())), failure -> {
             if (failure == null) {
-                decided = next;
-                awaitInForce(next);
+                enter(next);
             } else if (first && failure.code() == ErrorCode.MALFORMED) {
                 submitted.clear();
                 fail(failure);
@@ -558,6 +566,12 @@ public final class RunningChange {
             }
         }
         return null;
+    }
+
+    private void enter(Configuration won) {
+        decided = won;
+        LimitLog.write(consequences.get());
+        awaitInForce(won);
     }
 
     /** Members of the old epoch are needed until a quorum of the new voters has committed an entry in every group. */

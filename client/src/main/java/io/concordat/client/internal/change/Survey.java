@@ -15,6 +15,8 @@ import io.concordat.client.MemberProgress;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.link.RequestFailures;
 import io.concordat.error.ErrorCode;
+import io.concordat.memory.internal.ClusterMemory;
+import io.concordat.memory.internal.MemoryReport;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -215,6 +217,12 @@ public record Survey(
                         .append(": ")
                         .append(reason));
         return text.toString();
+    }
+
+    ClusterMemory memory() {
+        Map<Integer, MemoryReport> answers = new TreeMap<>();
+        reports.forEach((node, report) -> answers.put(node, report.memory()));
+        return new ClusterMemory(roster(), answers);
     }
 
     /** The highest value that a correct voter has reached. */

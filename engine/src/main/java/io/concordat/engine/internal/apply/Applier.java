@@ -175,7 +175,7 @@ public final class Applier {
                 clock, hasher, divergence.hashes, this::freeze, frozen -> Fingerprint.valueOf(frozen.root()));
         this.clusterNanos = first.effectiveNanos();
         this.metrics = first.metrics();
-        this.room = new RoomWatch(name, first.useOfGroup(), first.useOfFullestClient());
+        this.room = new RoomWatch(name, first.useOfGroup(), first.useOfFullestClient(), metrics);
         this.applied = first.appliedIndex();
         StaleAnswers answers = new StaleAnswers(context, divergence, calls, () -> stopped ? null : machine);
         context.parts().localReads.attach(answers, applied, context.limits());
@@ -596,6 +596,7 @@ public final class Applier {
         refreshSoon();
         applied = index;
         stateBytes = machine().stateBytes();
+        room.executed(stateBytes, machine()::useOfFullestClient);
         clusterNanos = machine().effectiveNanos();
         noteEnd();
         queries.reached(machine());

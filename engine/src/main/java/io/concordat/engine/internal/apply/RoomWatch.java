@@ -3,11 +3,13 @@ package io.concordat.engine.internal.apply;
 import io.concordat.change.internal.EtcdQuota;
 import io.concordat.engine.internal.execution.StateLimit;
 import io.concordat.engine.internal.execution.StateUse;
+import io.concordat.memory.internal.GroupUse;
 import io.concordat.runtime.internal.Logs;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /** Reports how full a state is, and warns in the log before commands are refused. */
@@ -20,13 +22,35 @@ public final class RoomWatch {
     private final String group;
     private volatile StateUse ofGroup;
     private volatile StateUse ofClient;
-    private volatile StateUse ofEtcd = useOfEtcd(Map.of());
+    private volatile StateUse ofEtcd;
+    private volatile GroupUse use;
     private long notedPercent;
 
-    RoomWatch(String group, StateUse ofGroup, StateUse ofClient) {
+    RoomWatch(String group, StateUse ofGroup, StateUse ofClient, Map<String, Long> metrics) {
         this.group = group;
         this.ofGroup = ofGroup;
         this.ofClient = ofClient;
+        this.ofEtcd = useOfEtcd(metrics);
+        this.use = new GroupUse(ofGroup.bytes(), ofClient.bytes(), ofClient.key(), ofEtcd.bytes());
+    }
+
+    /**
+     * After each batch: keeps {@link #use} current, because a burst can fill a limit between two refreshes. Finding the
+     * fullest key visits all keys, so that waits until the state has moved by a hundredth of a limit. Metrics would
+     * call the user's code, so an etcd store is charged with all growth since the last refresh.
+     */
+    void executed(long stateBytes, Supplier<StateUse> ofFullestClient) {
+        long limit = Math.min(ofGroup.limit().bytes(), ofClient.limit().bytes());
+        if (Math.abs(stateBytes - use.state()) > limit / 100) {
+            StateUse key = ofFullestClient.get();
+            long etcd = ofEtcd.limit().bytes() == 0 ? 0 : ofEtcd.bytes() + Math.max(0, stateBytes - ofGroup.bytes());
+            use = new GroupUse(stateBytes, key.bytes(), key.key(), etcd);
+        }
+    }
+
+    /** For the administrator who plans a change. */
+    public GroupUse use() {
+        return use;
     }
 
     /** On the applying loop, about once a second. */
@@ -34,6 +58,7 @@ public final class RoomWatch {
         this.ofGroup = ofGroup;
         this.ofClient = ofFullestClient;
         this.ofEtcd = useOfEtcd(metrics);
+        this.use = new GroupUse(ofGroup.bytes(), ofClient.bytes(), ofClient.key(), ofEtcd.bytes());
         long percent = fullest().percent();
         String warning = warning();
         if (!warning.isEmpty() && percent >= notedPercent + STEP) {

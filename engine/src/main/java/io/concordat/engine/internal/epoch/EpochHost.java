@@ -9,7 +9,10 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.StartRefused;
+import io.concordat.memory.internal.GroupUse;
+import io.concordat.memory.internal.MemoryReport;
 import java.io.IOException;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +76,11 @@ public interface EpochHost {
 
     /** The checks of a start that {@link #setup} leaves out, such as the heap. Called before this node signs READY. */
     default void check(Configuration next) throws StartRefused {}
+
+    /** The report of a node whose groups use so much. It names the heap that {@link #check} applies. */
+    default MemoryReport memory(SortedMap<Integer, GroupUse> groups) {
+        return new MemoryReport(MemoryReport.UNCHECKED, 0, groups);
+    }
 
     /** Called before the node stores a change or an epoch, which release 0.2 cannot read. Idempotent. */
     default void raiseFormat() throws IOException {}

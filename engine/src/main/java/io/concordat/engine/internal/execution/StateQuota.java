@@ -124,12 +124,11 @@ final class StateQuota {
 
     /** Among the keys that have a limit of their own. */
     StateUse ofFullestClient() {
-        long most = used.entrySet().stream()
+        return used.entrySet().stream()
                 .filter(use -> !use.getKey().isEmpty() && !bounds.mayFill().test(use.getKey()))
-                .mapToLong(Map.Entry::getValue)
-                .max()
-                .orElse(0);
-        return new StateUse(most, bounds.ofClient());
+                .max(Map.Entry.comparingByValue())
+                .map(use -> new StateUse(use.getValue(), bounds.ofClient(), use.getKey()))
+                .orElse(new StateUse(0, bounds.ofClient()));
     }
 
     /**

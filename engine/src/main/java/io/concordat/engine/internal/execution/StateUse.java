@@ -1,11 +1,18 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.bytes.Bytes;
+import io.concordat.memory.internal.GroupUse;
 import java.util.Optional;
 
-/** How much of one limit is in use. */
-public record StateUse(long bytes, StateLimit limit) {
-    /** The same threshold as in {@code alerts.yml}. */
-    private static final int WARNING_PERCENT = 80;
+/**
+ * How much of one limit is in use.
+ *
+ * @param key the client key that uses it; empty for the limit of a whole group or store
+ */
+public record StateUse(long bytes, StateLimit limit, Bytes key) {
+    public StateUse(long bytes, StateLimit limit) {
+        this(bytes, limit, Bytes.EMPTY);
+    }
 
     public long percent() {
         return 100 * bytes / Math.max(1, limit.bytes());
@@ -13,7 +20,7 @@ public record StateUse(long bytes, StateLimit limit) {
 
     /** Empty while there is enough room. */
     public Optional<String> warning(String group) {
-        return percent() < WARNING_PERCENT
+        return percent() < GroupUse.WARNING_PERCENT
                 ? Optional.empty()
                 : Optional.of("Room is running out: " + limit.subject(group) + " uses " + percent() + "% of "
                         + limit.describe() + ". At the limit, commands that add data fail. "

@@ -20,6 +20,7 @@ import io.concordat.engine.internal.replica.Replica;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;
+import io.concordat.memory.internal.GroupUse;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -47,6 +48,7 @@ final class ChangeReadiness {
     NodeReport report() {
         Configuration present = groups.configuration();
         SortedMap<Integer, NodeReport.Progress> progress = new TreeMap<>();
+        SortedMap<Integer, GroupUse> uses = new TreeMap<>();
         long clusterNanos = 0;
         for (GroupHost group : groups.all()) {
             Replica replica = group.current.get();
@@ -63,10 +65,16 @@ final class ChangeReadiness {
                                     replica.settled(),
                                     replica.applier.applied(),
                                     waiting));
+            uses.put(group.parts.id, replica == null ? GroupUse.NONE : replica.applier.room.use());
             clusterNanos = replica != null && group.parts.id == 0 ? replica.applier.clusterNanos() : clusterNanos;
         }
         return new NodeReport(
-                node.setup().self(), present, clusterNanos, node.epochs().abilities(), progress);
+                node.setup().self(),
+                present,
+                clusterNanos,
+                node.epochs().abilities(),
+                progress,
+                node.epochs().memory(uses));
     }
 
     /** Empty if the group is ready. A state loss is no obstacle: a change that concerns the group ends it. */

@@ -2,17 +2,31 @@ package io.concordat.engine.internal.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.engine.internal.execution.StateLimit;
 import io.concordat.engine.internal.execution.StateUse;
+import io.concordat.memory.internal.GroupUse;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RoomWatchTest {
     @Test
+    void aBurstIsReportedBeforeTheNextRefresh() {
+        StateUse little = new StateUse(1_000, new StateLimit(GroupLimits.STATE, 1 << 20));
+        RoomWatch watch =
+                new RoomWatch("main", little, little, Map.of("etcd.bytes", 900L, "etcd.quota-bytes", 1L << 19));
+        Bytes key = Bytes.utf8("key");
+
+        watch.executed(101_000, () -> new StateUse(100_000, little.limit(), key));
+
+        assertThat(watch.use()).isEqualTo(new GroupUse(101_000, 100_000, key, 100_900));
+    }
+
+    @Test
     void anEtcdStoreWarnsOfItsQuotaWhileItsGroupHasRoom() {
         StateUse little = new StateUse(1_000, new StateLimit(GroupLimits.STATE, 1 << 20));
-        RoomWatch watch = new RoomWatch("main", little, little);
+        RoomWatch watch = new RoomWatch("main", little, little, Map.of());
 
         watch.refresh(little, little, Map.of("etcd.bytes", 900L, "etcd.quota-bytes", 1_024L));
         assertThat(watch.warning()).contains("group main uses 87%", "1KiB (etcd.quota)");

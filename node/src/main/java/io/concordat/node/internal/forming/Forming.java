@@ -4,20 +4,26 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
 import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.MachineOfType;
 import io.concordat.client.ClientException;
+import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.TlsSettings;
+import io.concordat.memory.internal.HeapDemand;
+import io.concordat.memory.internal.MemoryPlan;
+import io.concordat.memory.internal.MemorySetting;
 import io.concordat.net.GuestTransport;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.MachineCatalog;
-import io.concordat.node.internal.directory.InitialLimits;
+import io.concordat.node.internal.directory.ChosenSettings;
+import io.concordat.node.internal.directory.InitialSettings;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.remote.internal.forming.FormSettings;
 import io.concordat.remote.internal.forming.FormingAnswer;
@@ -194,12 +200,14 @@ public final class Forming implements AutoCloseable {
 
     private void form(List<FormingAnswer.Empty> founders) throws IOException {
         // Only now: a node that joins has the limits of its cluster.
-        InitialLimits.requireQuota(draft.settings(), draft.groups().size());
+        MemoryPlan memory = new MemoryPlan(draft.settings(), MemorySetting.HEAP.in(plan.stored()));
+        ConfigRefused.planned(() -> memory.requireQuota(draft.groups().size()));
         ConfigurationChecks.ofFrames(FrameLimits.of(ConfigKeys.limits(draft.settings()), founders.size()), null);
         byte[] id = new byte[16];
         new SecureRandom().nextBytes(id);
         ClusterFile first = plan.first(draft, Bytes.wrap(id), founders);
         store(new FormingAnswer.Formed(first, first.history()), 1);
+        new ChosenSettings(plan.agreed(), Map.of()).logConsequences(first, plan.stored());
         LOG.info(
                 "{} has formed cluster {} of {}", plan.self().name(), first.id().toHex(), plan.founders());
     }
@@ -228,7 +236,10 @@ public final class Forming implements AutoCloseable {
     }
 
     private void store(FormingAnswer.Formed cluster, int node) throws IOException {
-        directory.store(cluster, node, plan.stored());
+        Configuration newest = cluster.history().configuration();
+        Settings own =
+                newest == null ? plan.stored() : InitialSettings.ofNewMember(HeapDemand.of(newest), plan.stored());
+        directory.store(cluster, node, own);
         progress.reaches(
                 plan.self().name() + " is node " + node + " of cluster "
                         + cluster.first().id().toHex(),

@@ -15,10 +15,12 @@ import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.net.ClusterSecret;
 import io.concordat.node.internal.code.ConfigurationChecks;
+import io.concordat.node.internal.directory.ChosenSettings;
 import io.concordat.node.internal.directory.InitialGroups;
-import io.concordat.node.internal.directory.InitialLimits;
+import io.concordat.node.internal.directory.InitialSettings;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.member.NodeHeap;
 import io.concordat.remote.Protocols;
@@ -121,20 +123,25 @@ public record FormingPlan(
         return self;
     }
 
-    /** With the {@code jvm.heap} that a chosen size of the state needs. This JVM must have that much. */
+    /**
+     * With the {@code jvm.heap} that follows from a chosen size of the state. This JVM must have that much if the state
+     * itself needs it. If only the queues do, the node starts with a warning.
+     */
     FormingPlan withHeap(Set<String> hosted) {
-        SortedMap<String, String> chosen = new TreeMap<>(agreed);
-        chosen.putAll(own);
-        chosen.putIfAbsent("groups", String.join(",", hosted));
-        SortedMap<String, String> sized = new TreeMap<>(InitialLimits.heapFor(chosen));
+        SortedMap<String, String> withGroups = new TreeMap<>(agreed);
+        withGroups.putIfAbsent("groups", String.join(",", hosted));
+        ChosenSettings chosen = new ChosenSettings(withGroups, own);
+        SortedMap<String, String> sized = new TreeMap<>(chosen.grownHeap());
         if (sized.isEmpty()) {
             return this;
         }
         sized.putAll(own);
         FormingPlan plan = new FormingPlan(founders, self, secret, cluster, sized, agreed);
-        ClusterFile draft = plan.draft(hosted);
-        int groups = draft.groups().size();
-        NodeHeap.of(draft.settings(), groups, Settings.of(own), groups > 1).require();
+        if (chosen.exceedHeap()) {
+            ClusterFile draft = plan.draft(hosted);
+            int groups = draft.groups().size();
+            NodeHeap.of(draft.settings(), groups, Settings.of(own), groups > 1).require();
+        }
         return plan;
     }
 
@@ -146,7 +153,7 @@ public record FormingPlan(
     Settings stored() {
         SortedMap<String, String> stored = new TreeMap<>(own);
         stored.keySet().retainAll(Set.of("jvm.heap"));
-        InitialLimits.addToNode(stored);
+        MemoryPlan.completeNode(stored);
         return Settings.of(stored);
     }
 
@@ -178,8 +185,9 @@ public record FormingPlan(
         List<GroupEntry> groups = InitialGroups.of(services, agreed.getOrDefault("groups", String.join(",", hosted)));
         SortedMap<String, String> all = new TreeMap<>(stored().values());
         all.putAll(own);
-        InitialLimits.addToCluster(settings, groups.size(), Settings.of(all));
-        return new ClusterFile(Bytes.EMPTY, PROTOCOL, List.of(), List.of(), List.of(), groups, Settings.of(settings));
+        Settings planned =
+                InitialSettings.plan(settings, groups.size(), Settings.of(all)).settings();
+        return new ClusterFile(Bytes.EMPTY, PROTOCOL, List.of(), List.of(), List.of(), groups, planned);
     }
 
     /** The founders, with their numbers and names. */

@@ -4,11 +4,12 @@ import io.concordat.change.Configuration;
 import io.concordat.config.Settings;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
-import io.concordat.files.HeapBudget;
 import io.concordat.files.NodeFile;
 import io.concordat.files.TlsSettings;
+import io.concordat.memory.internal.HeapDemand;
+import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.net.internal.certificate.TlsCertificates;
-import io.concordat.node.internal.directory.InitialLimits;
+import io.concordat.node.internal.directory.InitialSettings;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -22,13 +23,12 @@ public record JoinSettings(Settings own, @Nullable TlsCertificates certificates)
         TlsSettings tls = TlsSettings.of(own, TlsSettings.WORKING_DIRECTORY);
         tls = tls.values().isEmpty() ? TlsSettings.ofEnvironment() : tls;
         own.putAll(tls.values());
-        InitialLimits.addToNode(own);
+        MemoryPlan.completeNode(own);
         return new JoinSettings(Settings.of(own), tls.forMember());
     }
 
-    /** The settings, if their heap suffices for {@code agreed}. */
+    /** The settings, with a heap that suffices for {@code agreed}. */
     public Settings fitting(Configuration agreed) {
-        HeapBudget.check(agreed.settings(), agreed.groups().size(), ConfigKeys.bytes(own, "jvm.heap"));
-        return own;
+        return InitialSettings.ofNewMember(HeapDemand.of(agreed), own);
     }
 }

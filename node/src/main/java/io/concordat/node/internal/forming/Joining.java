@@ -15,10 +15,10 @@ import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
-import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
-import io.concordat.files.HeapBudget;
 import io.concordat.files.HostAddress;
+import io.concordat.memory.internal.HeapDemand;
+import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.MachineCatalog;
@@ -75,8 +75,7 @@ final class Joining {
 
     private void requireAble(Configuration present) {
         ConfigurationChecks.ofStart(present);
-        HeapBudget.check(
-                present.settings(), present.groups().size(), ConfigKeys.bytes(Settings.of(plan.own()), "jvm.heap"));
+        ConfigRefused.planned(() -> MemoryPlan.ofNewMember(HeapDemand.of(present), Settings.of(plan.own())));
         machines.require(present);
     }
 

@@ -15,8 +15,9 @@ import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.HostAddress;
+import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.node.internal.code.ConfigurationChecks;
-import io.concordat.node.internal.directory.InitialLimits;
+import io.concordat.node.internal.directory.ChosenSettings;
 import io.concordat.node.internal.directory.InitialSettings;
 import io.concordat.remote.ClientLines;
 import io.concordat.remote.Protocols;
@@ -49,6 +50,13 @@ public final class FoundingTerms {
     private final String protocol;
     private final SortedMap<String, String> agreed = new TreeMap<>();
     private final SortedMap<String, String> own = new TreeMap<>();
+    private final ChosenSettings chosenSettings;
+
+    /**
+     * False if the heap has grown only for the sake of large commands. Release 0.6 left it alone then, and the programs
+     * of its clusters compute the fingerprint again at each start.
+     */
+    private final boolean heapIsTerm;
 
     public FoundingTerms(
             String protocol,
@@ -72,8 +80,10 @@ public final class FoundingTerms {
         Settings canonical = ConfigKeys.explicit(Settings.of(agreed));
         agreed.replaceAll(
                 (key, value) -> ConfigKeys.OUTSIDE_SETTINGS.contains(key) ? sorted(value) : canonical.text(key, value));
-        InitialLimits.heapFor(agreed).forEach((key, value) -> own.putIfAbsent(key, value));
-        InitialLimits.addToNode(own);
+        this.chosenSettings = new ChosenSettings(agreed, sharedHeap());
+        this.heapIsTerm = own.containsKey(HEAP) || chosenSettings.exceedHeap();
+        own.putAll(chosenSettings.grownHeap());
+        MemoryPlan.completeNode(own);
         checkFounders();
         checkSettings();
         agreed.remove("protocol");
@@ -144,7 +154,9 @@ public final class FoundingTerms {
         founders.forEach(founder -> terms.add(
                 String.join(" ", founder.fields()) + " " + founder.key().toHex()));
         agreed.forEach((key, value) -> terms.add(key + "=" + value));
-        sharedHeap().forEach((key, value) -> terms.add(key + "=" + Units.bytes(value)));
+        if (heapIsTerm) {
+            sharedHeap().forEach((key, value) -> terms.add(key + "=" + Units.bytes(value)));
+        }
         return Hash.of(Bytes.utf8(
                 terms.stream().map(term -> term.length() + ":" + term).collect(Collectors.joining())));
     }
@@ -178,7 +190,7 @@ public final class FoundingTerms {
             names.put(founder.programKey(), MemberKeys.nameFor(founder.name()));
         }
         SortedMap<String, String> ofEachNode = sharedHeap();
-        InitialLimits.addToNode(ofEachNode);
+        MemoryPlan.completeNode(ofEachNode);
         InitialSettings initial = InitialSettings.of(agreed, Settings.of(ofEachNode), nodes.size());
         List<Bytes> programs = founders.stream().map(Founder::programKey).toList();
         ClusterFile first = new ClusterFile(
@@ -195,6 +207,11 @@ public final class FoundingTerms {
         ConfigurationChecks.ofPriorities(first.settings(), first.roster());
         ConfigurationChecks.ofProtocol(protocol, first.genesis(), first.settings());
         return first;
+    }
+
+    /** Logs the limits that follow from these terms. */
+    public void logConsequences() {
+        chosenSettings.logConsequences(first(), own());
     }
 
     /** As {@code NAME=HOST:PORT}. */

@@ -4,7 +4,8 @@ import io.concordat.change.internal.CommandLimits;
 import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKeys;
-import io.concordat.files.HeapBudget;
+import io.concordat.files.ConfigRefused;
+import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.transport.InProcessNetwork;
 
 /**
@@ -20,8 +21,10 @@ public record LocalSetup(LocalCluster cluster, ClusterFile first, Settings setti
         String command = chosen.values().get(CommandLimits.KEY);
         if (command != null) {
             ConfigKeys.named(CommandLimits.KEY).check(command);
-            settings = Settings.of(ConfigKeys.expanded(chosen.values(), Settings.NONE));
-            HeapBudget.checkJvm(Settings.NONE, settings, Runtime.getRuntime().maxMemory());
+            Settings expanded = Settings.of(ConfigKeys.expanded(chosen.values(), Settings.NONE));
+            long heap = Runtime.getRuntime().maxMemory();
+            settings = ConfigRefused.planned(() -> MemoryPlan.ofCommands(Settings.NONE, expanded, heap))
+                    .settings();
         }
         return new LocalSetup(
                 cluster,

@@ -11,9 +11,9 @@ import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
-import io.concordat.files.HeapBudget;
 import io.concordat.files.HostAddress;
 import io.concordat.files.NodeFile;
+import io.concordat.memory.internal.HeapDemand;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.directory.EpochFiles;
 import io.concordat.node.internal.directory.NewHome;
@@ -76,7 +76,7 @@ public final class SingleMemberPorts {
                         first.settings())
                 .withRevision(first.revision());
         // The limits stay, because the logs were executed under them.
-        long heap = HeapBudget.needed(first.settings(), first.groups().size());
+        long heap = new HeapDemand(first.settings(), first.groups().size()).heap();
         Map<String, String> own = heap > ConfigKeys.bytes(Settings.NONE, "jvm.heap")
                 ? Map.of("jvm.heap", (heap >> 20) + "MiB")
                 : Map.of();

@@ -12,8 +12,13 @@ import io.concordat.change.internal.Succession;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ConfigKeys;
-import io.concordat.files.HeapBudget;
+import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
+import io.concordat.memory.internal.GroupUse;
+import io.concordat.memory.internal.HeapDemand;
+import io.concordat.memory.internal.MemoryPlan;
+import io.concordat.memory.internal.MemoryReport;
+import io.concordat.memory.internal.MemorySetting;
 import io.concordat.net.NettyTransport;
 import io.concordat.node.RunningNode;
 import io.concordat.node.internal.code.ConfigurationChecks;
@@ -27,6 +32,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -155,11 +161,16 @@ public final class NetworkEpochs extends NodeEpochs {
     }
 
     @Override
+    public MemoryReport memory(SortedMap<Integer, GroupUse> groups) {
+        return new MemoryReport(directory.own().heapBytes(), MemorySetting.KEPT_CHANGES.in(parts.own()), groups);
+    }
+
+    @Override
     void checkHere(Configuration next) throws StartRefused {
         ConfigurationChecks.ofAddresses(next);
         if (next.roster().member(parts.self()).isPresent()) {
-            HeapBudget.check(
-                    next.settings(), next.groups().size(), directory.own().heapBytes());
+            ConfigRefused.planned(
+                    () -> MemoryPlan.of(HeapDemand.of(next), directory.own().heapBytes()));
             if (GroupLimits.raisesAny(newest(), next)) {
                 NodeHeap.of(next, parts.own(), next.groups().stream().anyMatch(this::keepsChanges))
                         .require();

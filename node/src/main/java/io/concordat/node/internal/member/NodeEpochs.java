@@ -23,7 +23,8 @@ import io.concordat.error.StartRefused;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
-import io.concordat.files.HeapBudget;
+import io.concordat.memory.internal.Consequences;
+import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.IneffectiveSettings;
@@ -62,6 +63,7 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     private volatile EpochHistory known;
     private volatile @Nullable Made made;
     private volatile long spareHeap;
+    private volatile Settings measured = Settings.NONE;
     private volatile Runnable onChange = () -> {};
     private @Nullable Executor background;
     private long storedEpoch;
@@ -236,8 +238,8 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
             }
             ConfigKeys.checkNewLimits(newest().settings(), next.settings());
             checkHere(next);
-            HeapBudget.checkJvm(
-                    newest().settings(), next.settings(), Runtime.getRuntime().maxMemory());
+            long heap = Runtime.getRuntime().maxMemory();
+            ConfigRefused.planned(() -> MemoryPlan.ofCommands(newest().settings(), next.settings(), heap));
         } catch (ConfigRefused e) {
             throw HostedNode.refused(e);
         }
@@ -294,6 +296,8 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
 
     private void measureHeap(Configuration configuration) {
         spareHeap = spareHeap(heapOf(configuration));
+        Consequences.beyondSnapshots(measured, configuration.settings()).forEach(LOG::warn);
+        measured = configuration.settings();
     }
 
     private NodeHeap heapOf(Configuration configuration) {

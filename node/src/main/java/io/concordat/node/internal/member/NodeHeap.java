@@ -4,7 +4,7 @@ import io.concordat.change.Configuration;
 import io.concordat.config.Settings;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
-import io.concordat.files.HeapBudget;
+import io.concordat.memory.internal.HeapDemand;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +64,7 @@ public record NodeHeap(Settings agreed, int groups, long changes, long real) {
     /** For a user who asks for more room: throws {@link ConfigRefused} where a start would only warn. */
     public void require() {
         if (warning() != null) {
-            long needed = (HeapBudget.needed(agreed, groups) + 2 * changes) / MIB;
+            long needed = new HeapDemand(agreed, groups).heapWith(changes) / MIB;
             throw ConfigRefused.usage(
                     "the limits need " + needed + "MiB of heap, and this JVM has " + real / MIB + "MiB",
                     "-Xmx" + needed + "m plus what the program itself needs, or a lower limit of the state");
@@ -83,6 +83,6 @@ public record NodeHeap(Settings agreed, int groups, long changes, long real) {
     }
 
     private long spare(long heap) {
-        return HeapBudget.spare(agreed, groups, heap) - changes;
+        return new HeapDemand(agreed, groups).spare(heap) - changes;
     }
 }

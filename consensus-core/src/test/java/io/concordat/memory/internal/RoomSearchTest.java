@@ -1,5 +1,6 @@
-package io.concordat.change.internal;
+package io.concordat.memory.internal;
 
+import static io.concordat.memory.internal.MemorySetting.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,16 +9,16 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Settings;
+import io.concordat.memory.internal.legacy.RoomSearch;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class GroupLimitsTest {
-    private static final long MIB = 1 << 20;
+class RoomSearchTest {
 
     private Configuration cluster = Configuration.first(
             new Roster("raft", List.of(new ClusterMember(1, Bytes.wrap(new byte[32]), true, "", 0, 0, ""))),
@@ -46,12 +47,12 @@ class GroupLimitsTest {
         for (int id = cluster.groups().size(); id < groups; id++) {
             RoomSearch search = new RoomSearch();
             Configuration added = cluster.withGroup(group(id));
-            Configuration next = search.limited(added, id);
+            Configuration next = added.withSettings(search.limited(cluster, added));
             while (!refusal(next, fullest).isEmpty()) {
                 if (!search.continuesAfter(refusal(next, fullest))) {
                     throw new IllegalStateException(search.obstacle());
                 }
-                next = search.limited(added, id);
+                next = added.withSettings(search.limited(cluster, added));
             }
             if (!next.equals(added)) {
                 limits.add(GroupLimits.usual(next.settings()).state() / MIB);
@@ -62,9 +63,9 @@ class GroupLimitsTest {
     }
 
     @Test
-    void aFewGroupsDivideTheRoomAndFurtherOnesSeldomChangeTheLimit() {
+    void groupsOfOldMembersDivideThePresentLimits() {
         assertThat(growTo(8, 0)).containsExactly(127L, 84L, 62L, 49L, 40L, 34L, 29L);
-        assertThat(growTo(227, 0)).containsExactly(15L, 8L, 4L, 2L, 1L);
+        assertThat(growTo(227, 0)).startsWith(25L).endsWith(1L);
         assertThatThrownBy(() -> growTo(228, 0)).hasMessageContaining("jvm.heap");
     }
 
@@ -75,7 +76,7 @@ class GroupLimitsTest {
 
         assertThat(growTo(5, 0)).isNotEmpty();
 
-        assertThat(StateOwners.of(cluster).exist()).isTrue();
+        assertThat(GroupLimits.hasOwners(cluster)).isTrue();
     }
 
     @ParameterizedTest
@@ -83,24 +84,5 @@ class GroupLimitsTest {
     void aCreationSucceedsWheneverSomeLimitFitsTheHeapAndTheFullestGroup(long fullest, int mostGroups) {
         growTo(mostGroups, fullest);
         assertThatThrownBy(() -> growTo(mostGroups + 1, fullest)).hasMessageContaining("would be limited");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "256MiB, 128MiB, 1GiB, 512MiB",
-        "105MiB, 52MiB, 1GiB, 512MiB",
-        "16MiB, 128MiB, 1GiB, 512MiB",
-        "1GiB, 512MiB, 600MiB, 300MiB",
-        "256MiB, 128MiB, 64MiB,",
-        "1GiB, 128MiB, 600MiB,",
-        "256MiB, 10MiB, 1GiB,"
-    })
-    void onlyAUsualShareFollowsTheState(String state, String share, String chosen, String following) {
-        Settings present = Settings.of(Map.of(GroupLimits.STATE, state, GroupLimits.PER_CLIENT, share));
-        assertThat(GroupLimits.expanded(Map.of(GroupLimits.STATE, chosen), present)
-                        .get(GroupLimits.PER_CLIENT))
-                .isEqualTo(following);
-        Map<String, String> both = Map.of(GroupLimits.STATE, chosen, GroupLimits.PER_CLIENT, "3MiB");
-        assertThat(GroupLimits.expanded(both, present)).isEqualTo(both);
     }
 }

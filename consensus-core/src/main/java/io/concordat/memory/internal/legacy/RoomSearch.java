@@ -1,23 +1,24 @@
-package io.concordat.change.internal;
+package io.concordat.memory.internal.legacy;
 
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.GroupLimits;
+import io.concordat.config.Settings;
+import io.concordat.memory.internal.HeapDemand;
+import io.concordat.memory.internal.KeyShare;
 
 /**
- * Finds the usual state limit with which one creation of groups is accepted. Only the members know their heaps and
- * states, so it learns from their refusals. It tries, in this order:
+ * Finds the usual state limit with which one creation of groups is accepted. Old members reveal their heaps and
+ * states only in refusals, so it learns from those. It tries, in this order:
  *
  * <ol>
  *   <li>the present limit;
- *   <li>an equal division of the room. Among many groups it halves the limit at least, because each new limit makes
- *       all groups hand over, and the next creations then need none;
+ *   <li>an equal division of the present limits. It never halves them, because it cannot see who would be left full;
  *   <li>if a group holds more than that, the limits in between, by bisection.
  * </ol>
  *
  * <p>Thread-safe.
  */
 public final class RoomSearch {
-    /** Up to so many groups, room matters more than the cost of a handover. */
-    private static final int FEW = 8;
 
     private static final long MIB = 1 << 20;
 
@@ -27,19 +28,20 @@ public final class RoomSearch {
     private long tooLow;
     private String obstacle = "";
 
-    /** {@code added} with the limit to try now. */
-    public synchronized Configuration limited(Configuration added, int groupsBefore) {
+    /** The settings of {@code added}, with the limit to try now. */
+    public synchronized Settings limited(Configuration present, Configuration added) {
         if (tooHigh == 0) {
             tried = (GroupLimits.usual(added.settings()).state() + MIB - 1) / MIB;
-            return added;
+            return added.settings();
         }
         if (tooLow > 0) {
             tried = (tooLow + tooHigh) / 2;
         } else {
-            boolean many = added.groups().size() > FEW && added.revision() >= GroupLimits.REVISION;
-            tried = Math.min(GroupLimits.dividedMebibytes(added, groupsBefore), many ? (tooHigh + 1) / 2 : tooHigh);
+            long divided =
+                    HeapDemand.of(added).stateWithin(HeapDemand.of(present).bytes());
+            tried = Math.min(Math.max(1, divided / MIB), tooHigh);
         }
-        return GroupLimits.loweredTo(added, tried);
+        return KeyShare.withStateLowered(added, tried * MIB);
     }
 
     /** Whether another limit may succeed after a refusal. Members of all releases use the words that it looks for. */

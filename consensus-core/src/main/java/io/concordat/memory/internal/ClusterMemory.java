@@ -1,0 +1,90 @@
+package io.concordat.memory.internal;
+
+import static io.concordat.memory.internal.MemorySetting.MIB;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.change.Roster;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/**
+ * The smallest heap and the largest states that the voters report. Under PBFT the f most extreme claims are skipped, so
+ * among 2f+1 reports each value lies between those of two correct voters.
+ */
+public final class ClusterMemory {
+    /** About what a Byzantine member can make a node hold, with the default limits; see {@code PeerAccount}. */
+    private static final long OF_A_BYZANTINE_PEER = 100 * MIB;
+
+    private final Roster roster;
+    private final SortedMap<Integer, MemoryReport> reports;
+    private final int oldVoters;
+
+    /** {@code answers}: by node. Learners do not count, because a change neither waits for them nor asks them. */
+    public ClusterMemory(Roster roster, Map<Integer, MemoryReport> answers) {
+        this.roster = roster;
+        this.reports = new TreeMap<>(answers);
+        reports.keySet().removeIf(node -> roster.voter(node).isEmpty());
+        this.oldVoters = Collections.frequency(reports.values(), MemoryReport.NONE);
+        reports.values().removeIf(MemoryReport.NONE::equals);
+    }
+
+    /** Whether a correct voter runs a release that reports nothing. */
+    public boolean hasOldVoter() {
+        return oldVoters >= roster.oneCorrect();
+    }
+
+    /** Whether a voter without a report may have less than {@link #heap}. Under PBFT, f of them count as faulty. */
+    boolean isIncomplete() {
+        return roster.voters().size() - reports.size() >= roster.oneCorrect();
+    }
+
+    long heap() {
+        return -attested(report -> -report.heap());
+    }
+
+    /** What a node uses without counting it in the check of its heap. */
+    long uncounted() {
+        return attested(MemoryReport::keptChanges) + (roster.oneCorrect() - 1) * OF_A_BYZANTINE_PEER;
+    }
+
+    /** The voters that claim a heap below {@code demand}. */
+    List<Integer> tooSmallFor(HeapDemand demand) {
+        return reports.entrySet().stream()
+                .filter(each -> demand.spare(each.getValue().heap()) < 0)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    GroupUse useOf(int group) {
+        Function<MemoryReport, GroupUse> use = report -> report.groups().getOrDefault(group, GroupUse.NONE);
+        List<Bytes> keys = reports.values().stream()
+                .map(use)
+                .sorted(Comparator.comparingLong(GroupUse::ofKey).reversed())
+                .map(GroupUse::fullestKey)
+                .toList();
+        return new GroupUse(
+                attested(report -> use.apply(report).state()),
+                attested(report -> use.apply(report).ofKey()),
+                keys.stream()
+                        .filter(key -> Collections.frequency(keys, key) >= roster.oneCorrect())
+                        .findFirst()
+                        .orElse(Bytes.EMPTY),
+                attested(report -> use.apply(report).ofEtcd()));
+    }
+
+    /** The highest value that a correct voter reaches; 0 if too few have reported. */
+    private long attested(ToLongFunction<MemoryReport> value) {
+        return reports.values().stream()
+                .map(value::applyAsLong)
+                .sorted(Comparator.reverseOrder())
+                .skip(roster.oneCorrect() - 1)
+                .findFirst()
+                .orElse(0L);
+    }
+}

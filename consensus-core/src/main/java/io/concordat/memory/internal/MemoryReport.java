@@ -1,0 +1,50 @@
+package io.concordat.memory.internal;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.MalformedException;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What one member claims about its memory.
+ *
+ * @param heap against which it checks a change: its {@code jvm.heap}, or {@link #UNCHECKED}
+ * @param keptChanges its {@code changes.kept-bytes}
+ * @param groups by their numbers
+ */
+public record MemoryReport(long heap, long keptChanges, SortedMap<Integer, GroupUse> groups) {
+    /** Of a member of release 0.6 or older. */
+    public static final MemoryReport NONE = new MemoryReport(0, 0, Collections.emptySortedMap());
+
+    /** The heap of a member that accepts any limits. No decoded size is higher, so that sums cannot overflow. */
+    public static final long UNCHECKED = 1L << 55;
+
+    public ByteWriter encode(ByteWriter out) {
+        return equals(NONE)
+                ? out
+                : out.u64(heap).u64(keptChanges).list(groups.entrySet(), (each, to) -> {
+                    GroupUse use = each.getValue();
+                    to.u32(each.getKey()).u64(use.state()).u64(use.ofKey());
+                    to.sized(use.fullestKey()).u64(use.ofEtcd());
+                });
+    }
+
+    public static MemoryReport decode(ByteReader in) throws MalformedException {
+        if (in.remaining() == 0) {
+            return NONE;
+        }
+        long heap = size(in);
+        long keptChanges = size(in);
+        SortedMap<Integer, GroupUse> groups = new TreeMap<>();
+        for (int left = in.count(32); left > 0; left--) {
+            groups.put(in.u32(), new GroupUse(size(in), size(in), in.sized(32), size(in)));
+        }
+        return new MemoryReport(heap, keptChanges, groups);
+    }
+
+    private static long size(ByteReader in) throws MalformedException {
+        return Math.max(0, Math.min(UNCHECKED, in.u64()));
+    }
+}
