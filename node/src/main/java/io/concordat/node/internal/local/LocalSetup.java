@@ -5,8 +5,11 @@ import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.memory.internal.Consequences;
+import io.concordat.memory.internal.LimitLog;
 import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.transport.InProcessNetwork;
+import java.util.List;
 
 /**
  * What the members and clients of a cluster in one process share.
@@ -25,6 +28,8 @@ public record LocalSetup(LocalCluster cluster, ClusterFile first, Settings setti
             long heap = Runtime.getRuntime().maxMemory();
             settings = ConfigRefused.planned(() -> MemoryPlan.ofCommands(Settings.NONE, expanded, heap))
                     .settings();
+            LimitLog.write(new Consequences(
+                    Consequences.between(chosen, settings, List.of()).limits(), List.of()));
         }
         return new LocalSetup(
                 cluster,
