@@ -71,9 +71,12 @@ public record MemoryPlan(Settings settings, long heap) {
     /** The {@code jvm.heap} of {@link #ofNewCluster}, as a setting. Empty if it is that of {@code own}. */
     public static Map<String, String> grownHeap(Settings chosen, int groups, Settings own) {
         FirstLimits limits = new FirstLimits(chosen, groups);
-        return !HEAP.isSetIn(own) && (exceedsHeap(chosen, groups, own) || limits.stateDisplacesCommands(own))
-                ? Map.of(HEAP.key, mebibytes(Math.min(LARGEST_HEAP, limits.ampleHeap(own))))
-                : Map.of();
+        boolean exceeds = exceedsHeap(chosen, groups, own);
+        if (HEAP.isSetIn(own) || !(exceeds || limits.stateDisplacesCommands(own))) {
+            return Map.of();
+        }
+        return Map.of(
+                HEAP.key, mebibytes(Math.min(exceeds ? LARGEST_HEAP : GROWN_DEFAULT_HEAP, limits.ampleHeap(own))));
     }
 
     /** Whether a chosen state does not fit the heap of {@code own}, even with the smallest queues. */

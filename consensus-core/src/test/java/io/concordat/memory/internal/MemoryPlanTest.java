@@ -89,7 +89,7 @@ class MemoryPlanTest {
     void anyOrderOfCreationsFitsAndGivesAtLeastHalfOfWhatFits() {
         for (int seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);
-            long heap = 128 + random.nextInt(128 << random.nextInt(8));
+            long heap = 128L + random.nextInt(128 << random.nextInt(8));
             Settings first = MemoryPlan.ofNewCluster(Settings.NONE, 1, settings(HEAP.key, heap))
                     .settings();
             Configuration now = cluster(seed % 2 == 0 ? "raft" : "pbft", first);
@@ -116,7 +116,7 @@ class MemoryPlanTest {
         int warned = 0;
         for (int i = 0; i < 500; i++) {
             int groups = 1 + random.nextInt(4);
-            long state = 1 + random.nextInt(700 / groups);
+            long state = 1L + random.nextInt(700 / groups);
             Settings chosen = settings(STATE.key, state);
             MemoryPlan free = MemoryPlan.ofNewCluster(chosen, groups, Settings.NONE);
             assertThat(CommandLimits.largestCommand(free.settings())).isEqualTo(1_536 << 10);
@@ -131,6 +131,14 @@ class MemoryPlanTest {
             warned += warnings.size();
         }
         assertThat(warned).isPositive();
+    }
+
+    @Test
+    void largeCommandsAloneRaiseTheHeapByAtMostHalf() {
+        MemoryPlan plan =
+                MemoryPlan.ofNewCluster(Settings.of(Map.of(GroupLimits.BY_GROUP, "main=205MiB")), 17, Settings.NONE);
+        assertThat(plan.heap()).isEqualTo(768 * MIB);
+        assertThat(CommandLimits.largestCommand(plan.settings())).isEqualTo(1_536 << 10);
     }
 
     @Test
