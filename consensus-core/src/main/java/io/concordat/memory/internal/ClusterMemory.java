@@ -3,6 +3,7 @@ package io.concordat.memory.internal;
 import static io.concordat.memory.internal.MemorySetting.MIB;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,21 +23,24 @@ public final class ClusterMemory {
     private static final long OF_A_BYZANTINE_PEER = 100 * MIB;
 
     private final Roster roster;
+    private final SortedMap<Integer, MemoryReport> withLearners;
     private final SortedMap<Integer, MemoryReport> reports;
     private final int oldVoters;
 
-    /** {@code answers}: by node. Learners do not count, because a change neither waits for them nor asks them. */
+    /** {@code answers}: by node. Learners set no limit, because a change neither waits for them nor asks them. */
     public ClusterMemory(Roster roster, Map<Integer, MemoryReport> answers) {
         this.roster = roster;
+        this.withLearners = new TreeMap<>(answers);
+        withLearners.values().removeIf(MemoryReport.NONE::equals);
         this.reports = new TreeMap<>(answers);
         reports.keySet().removeIf(node -> roster.voter(node).isEmpty());
         this.oldVoters = Collections.frequency(reports.values(), MemoryReport.NONE);
         reports.values().removeIf(MemoryReport.NONE::equals);
     }
 
-    /** Whether a correct voter runs a release that reports nothing. */
+    /** Whether a voter runs a release that reports nothing, and is either correct or needed for a quorum of reports. */
     public boolean hasOldVoter() {
-        return oldVoters >= roster.oneCorrect();
+        return oldVoters >= roster.oneCorrect() || (oldVoters > 0 && reports.size() < roster.quorum());
     }
 
     /** Whether a voter without a report may have less than {@link #heap}. Under PBFT, f of them count as faulty. */
@@ -53,11 +57,18 @@ public final class ClusterMemory {
         return attested(MemoryReport::keptChanges) + (roster.oneCorrect() - 1) * OF_A_BYZANTINE_PEER;
     }
 
-    /** The voters that claim a heap below {@code demand}. */
+    /** The members that claim a heap below {@code demand}. */
     List<Integer> tooSmallFor(HeapDemand demand) {
-        return reports.entrySet().stream()
+        return withLearners.entrySet().stream()
                 .filter(each -> demand.spare(each.getValue().heap()) < 0)
                 .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    List<Integer> withUnknownHeap() {
+        return roster.members().stream()
+                .map(ClusterMember::node)
+                .filter(node -> !withLearners.containsKey(node))
                 .toList();
     }
 

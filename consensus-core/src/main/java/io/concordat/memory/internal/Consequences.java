@@ -1,5 +1,6 @@
 package io.concordat.memory.internal;
 
+import static io.concordat.memory.internal.MemorySetting.HEAP;
 import static io.concordat.memory.internal.MemorySetting.STATE;
 import static io.concordat.memory.internal.MemorySetting.mebibytes;
 import static io.concordat.memory.internal.MemorySetting.overlaid;
@@ -60,7 +61,7 @@ public record Consequences(List<String> limits, List<String> warnings) {
                 List.copyOf(differences(before, next, etcdGroups).values()), beyondSnapshots(before, next));
     }
 
-    /** Also names whoever the change leaves full, and the voters whose heap it would exceed. */
+    /** Also names whoever the change leaves full, and the members whose heap it may exceed. */
     public static Consequences ofChange(Configuration present, Configuration next, ClusterMemory memory) {
         // A removal deletes the group's own limit, which is no lower limit for anybody.
         if (next.groups().size() < present.groups().size()
@@ -73,9 +74,14 @@ public record Consequences(List<String> limits, List<String> warnings) {
                 .filter(LoweredLimit::reachesWarning)
                 .forEach(limit -> warnings.add(limit.warning()));
         HeapDemand demand = HeapDemand.of(next);
+        String advice = " Give it jvm.heap = " + mebibytes(demand.heap()) + " or more, or it will not start again.";
         memory.tooSmallFor(demand)
-                .forEach(node -> warnings.add("Node " + node + " reports too little heap for these limits. Give it"
-                        + " jvm.heap = " + mebibytes(demand.heap()) + " or more, or it will not start again."));
+                .forEach(node -> warnings.add("Node " + node + " reports too little heap for these limits." + advice));
+        // Learners often answer too late. Within the default heap, that would be a false alarm at most creations.
+        if (demand.heap() > Math.max(HEAP.byDefault, HeapDemand.of(present).heap())) {
+            memory.withUnknownHeap()
+                    .forEach(node -> warnings.add("Node " + node + " has not reported its heap." + advice));
+        }
         if (memory.isIncomplete()
                 && next.groups().size() > present.groups().size()
                 && STATE.in(next.settings()) < STATE.in(present.settings())) {

@@ -230,6 +230,30 @@ class MemoryPlanTest {
     }
 
     @Test
+    void aChangeNamesTheLearnersAndAbsentVotersWhoseHeapItMayExceed() {
+        Configuration first = cluster("raft", Settings.NONE).withMember(new ClusterMember(5, KEY, false, "", 0, 0, ""));
+        MemoryReport large = report(4_096, GroupUse.NONE);
+        ClusterMemory memory =
+                new ClusterMemory(first.roster(), Map.of(1, large, 2, large, 3, large, 5, report(512, GroupUse.NONE)));
+
+        Configuration next = created(first, 3, memory);
+
+        assertThat(state(next)).isEqualTo(256);
+        assertThat(Consequences.ofChange(first, next, memory).warnings())
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("Node 5 reports too little heap", "1333MiB"),
+                        line -> assertThat(line).contains("Node 4 has not reported", "1333MiB"));
+    }
+
+    @Test
+    void twoReportsAndAnOldVoterAreTooFewForAPlanUnderPbft() {
+        MemoryReport report = report(512, GroupUse.NONE);
+        ClusterMemory memory = new ClusterMemory(
+                cluster("pbft", Settings.NONE).roster(), Map.of(1, report, 2, report, 3, MemoryReport.NONE));
+        assertThat(memory.hasOldVoter()).isTrue();
+    }
+
+    @Test
     void aDivisionLeavesTheHeapThatWasAddedForAByzantinePeer() {
         Configuration first = cluster("pbft", Settings.NONE);
         Configuration next = created(first, 3, memory(first, 1_024, GroupUse.NONE));
