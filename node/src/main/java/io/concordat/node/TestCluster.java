@@ -26,7 +26,9 @@ import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.memory.internal.Consequences;
 import io.concordat.memory.internal.KeyShare;
+import io.concordat.memory.internal.LimitLog;
 import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.local.GroupDiagnosis;
@@ -236,13 +238,13 @@ public final class TestCluster implements AutoCloseable {
                 throw new IllegalStateException("'" + type + "' is hosted as a group and as a type");
             }));
             String protocol = ClusterFile.protocolName(ConfigKeys.text(Settings.of(settings), "protocol"));
-            TestCluster started = new TestCluster(
-                    LocalSetup.of(cluster, protocol, Settings.of(KeyShare.following(settings, Settings.NONE))),
-                    program);
+            Settings withShare = Settings.of(KeyShare.following(settings, Settings.NONE));
+            TestCluster started = new TestCluster(LocalSetup.of(cluster, protocol, withShare), program);
             started.types.addAll(types.keySet());
             try {
                 cluster.members().forEach(member -> started.startNew(member, cluster.key(member)));
                 started.clients.connect();
+                LimitLog.write(Consequences.between(Settings.of(settings), withShare, List.of()));
             } catch (RuntimeException | Error e) {
                 started.close();
                 throw e;

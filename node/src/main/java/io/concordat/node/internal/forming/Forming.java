@@ -57,6 +57,7 @@ public final class Forming implements AutoCloseable {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
     private final FormingPlan plan;
+    private final ChosenSettings chosen;
     private final ClusterFile draft;
     private final FormingDirectory directory;
     private final @Nullable TlsCertificates certificates;
@@ -65,8 +66,14 @@ public final class Forming implements AutoCloseable {
     private final Joining joining;
     private final FormingProgress progress;
 
-    private Forming(FormingPlan plan, ClusterFile draft, FormingDirectory directory, MachineCatalog machines) {
+    private Forming(
+            FormingPlan plan,
+            ChosenSettings chosen,
+            ClusterFile draft,
+            FormingDirectory directory,
+            MachineCatalog machines) {
         this.plan = plan;
+        this.chosen = chosen;
         this.draft = draft;
         this.directory = directory;
         FormingAnswer.Empty own = new FormingAnswer.Empty(
@@ -96,7 +103,7 @@ public final class Forming implements AutoCloseable {
         FormingDirectory directory = FormingDirectory.open(home);
         Forming forming = null;
         try {
-            forming = new Forming(plan, draft, directory, machines);
+            forming = new Forming(plan, new ChosenSettings(given.agreed(), given.own()), draft, directory, machines);
             Peer self = plan.self();
             String host = plan.own().getOrDefault("listen", self.address().host());
             forming.transport.listen(
@@ -207,7 +214,6 @@ public final class Forming implements AutoCloseable {
         new SecureRandom().nextBytes(id);
         ClusterFile first = plan.first(draft, Bytes.wrap(id), founders);
         store(new FormingAnswer.Formed(first, first.history()), 1);
-        new ChosenSettings(plan.agreed(), Map.of()).logConsequences(first, plan.stored());
         LOG.info(
                 "{} has formed cluster {} of {}", plan.self().name(), first.id().toHex(), plan.founders());
     }
@@ -240,6 +246,9 @@ public final class Forming implements AutoCloseable {
         Settings own =
                 newest == null ? plan.stored() : InitialSettings.ofNewMember(HeapDemand.of(newest), plan.stored());
         directory.store(cluster, node, own);
+        if (newest == null) {
+            chosen.logConsequences(cluster.first(), own);
+        }
         progress.reaches(
                 plan.self().name() + " is node " + node + " of cluster "
                         + cluster.first().id().toHex(),
