@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,9 +89,21 @@ final class ChunkFiles {
 
     /** The content, checked against the hash. */
     Bytes read(Chunk chunk) throws IOException, Broken {
+        return read(chunk, chunk::matches);
+    }
+
+    /** The content, checked only for accidents. The hash has the last word, because no proof covers the checksum. */
+    Bytes readUnproved(Chunk chunk) throws IOException, Broken {
+        return read(
+                chunk,
+                content -> (content.length() == chunk.length() && RecordFormat.crc(content) == chunk.crc())
+                        || chunk.matches(content));
+    }
+
+    private Bytes read(Chunk chunk, Predicate<Bytes> intact) throws IOException, Broken {
         List<Link> chain = chain(chunk.file());
         Bytes content = chain.get(chain.size() - 1).content();
-        if (!chunk.matches(content)) {
+        if (!intact.test(content)) {
             String file = chain.size() == 1
                     ? chunk.file()
                     : patchFile(chunk.file(), chain.get(chain.size() - 2).chunk());

@@ -209,6 +209,17 @@ public final class SnapshotStore {
         return new PieceStream(0, manifest.keyedChunks(), number -> wholeChunk(manifest, number));
     }
 
+    /** As {@link #keyedBytes}, for a reader that checks the state hash, so that it need not hash everything twice. */
+    InputStream unprovedKeyedBytes(Manifest manifest) {
+        return new PieceStream(0, manifest.keyedChunks(), number -> {
+            try {
+                return files.readUnproved(manifest.chunks().get(number));
+            } catch (ChunkFiles.Broken e) {
+                throw damaged(manifest, number, e);
+            }
+        });
+    }
+
     /** The state machine's own structure. */
     InputStream ownBytes(Manifest manifest) {
         return new PieceStream(

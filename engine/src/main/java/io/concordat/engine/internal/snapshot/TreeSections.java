@@ -22,7 +22,7 @@ record TreeSections(SnapshotStore store, Manifest manifest) implements KeyedSect
 
     @Override
     public MerkleState load() throws IOException {
-        return new MerkleState(read(TreeRecords::read));
+        return new MerkleState(read(store.unprovedKeyedBytes(manifest), TreeRecords::read));
     }
 
     @Override
@@ -41,11 +41,15 @@ record TreeSections(SnapshotStore store, Manifest manifest) implements KeyedSect
     }
 
     private <T> T read(Reader<T> reader) throws IOException {
+        return read(store.keyedBytes(manifest), reader);
+    }
+
+    private <T> T read(InputStream bytes, Reader<T> reader) throws IOException {
         long length = manifest.chunks().subList(0, manifest.keyedChunks()).stream()
                 .mapToLong(Chunk::length)
                 .sum();
         try {
-            return reader.read(store.keyedBytes(manifest), length);
+            return reader.read(bytes, length);
         } catch (MalformedException e) {
             throw DamagedSnapshotException.disproved(manifest.index(), String.valueOf(e.getMessage()));
         }
