@@ -49,4 +49,18 @@ class LauncherTest {
                     .isEqualTo("true");
         }
     }
+
+    @Test
+    void aFullHeapEndsTheCommandsThatBuildAState() throws Exception {
+        Path java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho \"$@\"\n");
+        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+        for (String command : List.of("recover", "restore")) {
+            new Shell(directory)
+                    .run("JAVA_HOME=$PWD/jdk CONCORDAT_CLASSPATH=none '"
+                            + SourceTree.root().resolve("bin/concordat") + "' " + command + " > options")
+                    .exits(0);
+            assertThat(directory.resolve("options")).content().contains("-XX:+ExitOnOutOfMemoryError");
+        }
+    }
 }
