@@ -4,6 +4,7 @@ import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.KeyedState;
 import io.concordat.api.KeyedStore;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.store.StoreContent;
 import io.concordat.engine.internal.store.StoreState;
 import io.concordat.engine.internal.store.StoreTotals;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  */
 public final class StoreDirectory implements KeyedStore, Closeable {
     private static final String SUMMARY = "SUMMARY";
+    private static final String SEAL = "SEAL";
 
     private final Path directory;
     private final Path working;
@@ -112,7 +114,7 @@ public final class StoreDirectory implements KeyedStore, Closeable {
 
     @Override
     public synchronized void revert(String checkpoint) throws IOException {
-        Path saved = resolve(checkpoints, checkpoint);
+        Path saved = verified(checkpoint);
         state.replace(StoreTotals.decode(Bytes.wrap(Files.readAllBytes(saved.resolve(SUMMARY)))), () -> {
             DurableFiles.deleteTree(working);
             Files.createDirectory(working);
@@ -131,7 +133,7 @@ public final class StoreDirectory implements KeyedStore, Closeable {
 
     @Override
     public InputStream read(String checkpoint) throws IOException {
-        return new StoreContent(open(resolve(checkpoints, checkpoint), Mode.READ));
+        return new StoreContent(open(verified(checkpoint), Mode.READ));
     }
 
     @Override
@@ -153,6 +155,7 @@ public final class StoreDirectory implements KeyedStore, Closeable {
     private synchronized void publish(Path built, Bytes totals) throws IOException {
         lock.requireHeld();
         Files.write(built.resolve(SUMMARY), totals.toArray());
+        Files.write(built.resolve(SEAL), seal(built).toArray());
         for (Path file : list(built)) {
             // RocksDB has synced its tables.
             if (!isTable(file)) {
@@ -162,6 +165,24 @@ public final class StoreDirectory implements KeyedStore, Closeable {
         DurableFiles.sync(built);
         PortableFiles.rename(built, checkpoints.resolve(built.getFileName()));
         DurableFiles.sync(checkpoints);
+    }
+
+    /** RocksDB takes a truncated manifest for the trace of a crash, and silently opens without its last tables. */
+    private Path verified(String checkpoint) throws IOException {
+        Path saved = resolve(checkpoints, checkpoint);
+        Path seal = saved.resolve(SEAL);
+        // The example that programs copied up to release 0.6 writes no seal.
+        if (Files.exists(seal) && !Bytes.wrap(Files.readAllBytes(seal)).equals(seal(saved))) {
+            throw new IOException("the manifest in " + saved + " is damaged. Empty the store and the data directory of"
+                    + " this node, so that it fetches the state from its peers");
+        }
+        return saved;
+    }
+
+    private static Bytes seal(Path checkpoint) throws IOException {
+        String manifest = Files.readString(checkpoint.resolve("CURRENT")).strip();
+        return Hash.of(Bytes.wrap(Files.readAllBytes(checkpoint.resolve(manifest))))
+                .bytes();
     }
 
     @Override

@@ -137,6 +137,22 @@ class StoreDirectoryTest {
     }
 
     @Test
+    void aCheckpointWithATruncatedManifestDoesNotOpenAsAnOlderState() throws IOException {
+        fill(10, 1);
+        store.save("1");
+        try (Stream<Path> files = Files.list(home.resolve("checkpoints/1"));
+                FileChannel manifest = FileChannel.open(
+                        files.filter(file -> file.toString().contains("MANIFEST-"))
+                                .findAny()
+                                .orElseThrow(),
+                        StandardOpenOption.WRITE)) {
+            manifest.truncate(manifest.size() - 30);
+        }
+        assertThatThrownBy(() -> store.revert("1")).hasMessageContaining("is damaged");
+        assertThatThrownBy(() -> store.read("1")).hasMessageContaining("is damaged");
+    }
+
+    @Test
     void aValueThatNoMemberCouldReceiveIsRefusedWithoutHarm() {
         assertThatThrownBy(() -> state.put(key(1), Bytes.wrap(new byte[(8 << 20) + 1])))
                 .hasMessageContaining("at most 8388608 bytes");
