@@ -2,7 +2,8 @@ package io.concordat.api;
 
 /**
  * A durable store whose data is a {@link KeyedState}, so that {@link StateMap} works on it. {@code
- * io.concordat.node.RocksDbStore} is one. Implement this interface only to delegate to such a store.
+ * io.concordat.node.RocksDbStore} is one. Implement this interface only to delegate to such a store. A wrapper must
+ * implement it, and pass on {@link #state} unchanged.
  *
  * <p>From engine revision 7 on, an exception of the machine has the same effect as without a store: the writes of the
  * call are undone, and its command fails. A failure of the disk stops the member, even if the machine catches it.

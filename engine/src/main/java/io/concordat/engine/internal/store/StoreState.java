@@ -28,10 +28,8 @@ public final class StoreState implements KeyedState {
 
     private volatile BufferedDatabase database;
 
-    // Without a node there are no checkpoints, so the next start would lose the data.
-    private volatile Runnable writeCheck = () -> {
-        throw new IllegalStateException("no node uses this store: return it from StateMachine.durableStore()");
-    };
+    private volatile Runnable writeCheck = this::refuseWithoutNode;
+    private boolean reverted;
 
     private record Opening(KeyedState watched, SortedSet<Bytes> scopes) {}
 
@@ -44,9 +42,27 @@ public final class StoreState implements KeyedState {
         this.database = new BufferedDatabase(empty, new StoreTotals());
     }
 
-    /** Null for other kinds of stores. */
+    /** Null for other kinds of stores. Throws {@link IllegalArgumentException} for a keyed store with another state. */
     public static @Nullable StoreState of(@Nullable DurableStore store) {
-        return store instanceof KeyedStore keyed && keyed.state() instanceof StoreState state ? state : null;
+        if (!(store instanceof KeyedStore keyed)) {
+            return null;
+        }
+        if (keyed.state() instanceof StoreState state) {
+            return state;
+        }
+        throw new IllegalArgumentException("KeyedStore.state() must return the state of a RocksDbStore itself, so that"
+                + " the node can undo writes. Wrap or scope it in the machine's open()");
+    }
+
+    /** Without a node there are no checkpoints, so the next start would lose the data. */
+    private synchronized void refuseWithoutNode() {
+        IllegalStateException refusal = new IllegalStateException("no node uses this store's state: return the store"
+                + " from StateMachine.durableStore(). A wrapper around it must implement KeyedStore");
+        if (reverted) {
+            // A node runs on a wrapper. Other members may make this write, so catching the refusal must not help.
+            database.latch.fail(refusal);
+        }
+        throw refusal;
     }
 
     /** {@code check} runs before each write, and throws to refuse it. */
@@ -174,6 +190,7 @@ public final class StoreState implements KeyedState {
     public synchronized void replace(StoreTotals totals, Replacement next) throws IOException {
         database.close("a snapshot has replaced this state of the store: use a view that was frozen after it");
         database = new BufferedDatabase(next.open(), totals);
+        reverted = true;
     }
 
     public synchronized void close() {

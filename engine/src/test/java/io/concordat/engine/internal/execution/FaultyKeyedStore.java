@@ -8,6 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.store.EntrySource;
 import io.concordat.engine.internal.store.StoreDatabase;
 import io.concordat.engine.internal.store.StoreState;
+import io.concordat.engine.internal.store.StoreTotals;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
@@ -53,7 +54,9 @@ final class FaultyKeyedStore implements KeyedStore, StoreDatabase {
     public void save(String checkpoint) {}
 
     @Override
-    public void revert(String checkpoint) {}
+    public void revert(String checkpoint) throws IOException {
+        state.replace(new StoreTotals(), () -> this);
+    }
 
     @Override
     public void close() {}

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.api.Command;
 import io.concordat.api.DurableStore;
 import io.concordat.api.KeyedState;
+import io.concordat.api.KeyedStore;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.batch.Batch;
@@ -22,6 +23,7 @@ import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +39,7 @@ class KeyedStoreMachineTest {
     private final TestClient client = TestGroup.client("a");
     private final FaultyKeyedStore store = new FaultyKeyedStore();
     private LogEntry last = LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS);
+    private DurableStore returned = store;
     private GroupMachine group;
 
     /** Appends each command to a text in the store, and then does what the command says. */
@@ -45,7 +48,7 @@ class KeyedStoreMachineTest {
 
         @Override
         public DurableStore durableStore() {
-            return store;
+            return returned;
         }
 
         @Override
@@ -166,5 +169,32 @@ class KeyedStoreMachineTest {
         assertThatThrownBy(() -> group.query(Bytes.utf8("store"))).hasMessageContaining("outside a command, in query");
         assertThatThrownBy(() -> store.state().put(TEXT, TEXT)).hasMessageContaining("outside a command, on thread");
         assertThat(run(client.commands(1, "a"))).isEqualTo("a");
+    }
+
+    private DurableStore wrapper(Class<? extends DurableStore> type, KeyedState state) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) ->
+                        method.getName().equals("state") ? state : method.invoke(store, arguments)));
+    }
+
+    @Test
+    void aWrapperMustPassOnTheStateItself() {
+        returned = wrapper(KeyedStore.class, store.state().scoped(TEXT));
+        assertThatThrownBy(() -> start(7)).hasMessageContaining("KeyedStore.state() must return");
+
+        returned = wrapper(KeyedStore.class, store.state());
+        start(7);
+        assertThat(run(client.commands(1, "a", "throw", "b"))).isEqualTo("a FAILED ab");
+    }
+
+    @Test
+    void aWriteBehindAWrapperThatHidesTheStateStopsTheReplicaEvenIfItsRefusalIsCaught() {
+        returned = wrapper(DurableStore.class, store.state());
+        start(7);
+        assertThatThrownBy(() -> store.state().put(TEXT, TEXT)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> apply(TestGroup.client("b").open(1_000_000_000L)))
+                .hasStackTraceContaining("must implement KeyedStore");
     }
 }
