@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
@@ -27,6 +29,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
 /**
@@ -39,11 +42,20 @@ final class RocksDatabase implements StoreDatabase {
     private static final int ENTRY_OVERHEAD = 32;
     private static final int PAGE_BYTES = 128 << 10;
 
+    /** A longer run of removed keys is remembered as a {@linkplain KeyGaps gap}. */
+    private static final int SHORT_RUN = 64;
+
+    private static final int ANY_RUN = 0;
+
     private final Path directory;
     private final Options options;
     private final RocksDB rocks;
     private final ReentrantReadWriteLock closing = new ReentrantReadWriteLock();
     private final Set<Snapshot> snapshots = ConcurrentHashMap.newKeySet();
+
+    /** Those of the present version. The owner never writes while it takes a snapshot. */
+    private final AtomicReference<KeyGaps> gaps = new AtomicReference<>(new KeyGaps());
+
     private boolean closed;
 
     enum Mode {
@@ -52,6 +64,9 @@ final class RocksDatabase implements StoreDatabase {
         CONTINUE,
         READ
     }
+
+    /** {@code interrupted}: too many removed keys follow these entries. */
+    private record Page(List<Map.Entry<Bytes, Bytes>> entries, boolean interrupted) {}
 
     private interface NativeCall<T> {
         T run() throws RocksDBException, IOException;
@@ -99,15 +114,18 @@ final class RocksDatabase implements StoreDatabase {
 
     @Override
     public List<Map.Entry<Bytes, Bytes>> page(KeyRange range) throws IOException {
-        return whileOpen(() -> pageAt(null, range));
+        return whileOpen(() -> pageAt(null, range, ANY_RUN).entries());
     }
 
-    private List<Map.Entry<Bytes, Bytes>> pageAt(@Nullable Snapshot snapshot, KeyRange range) throws RocksDBException {
+    private Page pageAt(@Nullable Snapshot snapshot, KeyRange range, int longestRun) throws RocksDBException {
         Bytes end = range.end();
         // With bounds, RocksDB does not step over the removed keys outside the range.
         try (Slice lower = new Slice(array(range.start()));
                 Slice upper = end == null ? null : new Slice(array(end));
-                ReadOptions read = new ReadOptions().setSnapshot(snapshot).setIterateLowerBound(lower);
+                ReadOptions read = new ReadOptions()
+                        .setSnapshot(snapshot)
+                        .setIterateLowerBound(lower)
+                        .setMaxSkippableInternalKeys(longestRun);
                 RocksIterator entries = rocks.newIterator(upper == null ? read : read.setIterateUpperBound(upper))) {
             Runnable first = range.isReversed() ? entries::seekToLast : entries::seekToFirst;
             Runnable next = range.isReversed() ? entries::prev : entries::next;
@@ -122,9 +140,20 @@ final class RocksDatabase implements StoreDatabase {
                     break;
                 }
             }
-            // A damaged block ends the iteration just as the end of the range does.
+            return new Page(page, wasInterrupted(entries, longestRun));
+        }
+    }
+
+    /** A damaged block or a long run ends the iteration just as the end of the range does. */
+    private static boolean wasInterrupted(RocksIterator entries, int longestRun) throws RocksDBException {
+        try {
             entries.status();
-            return page;
+            return false;
+        } catch (RocksDBException e) {
+            if (longestRun == ANY_RUN || e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
+                throw e;
+            }
+            return true;
         }
     }
 
@@ -140,6 +169,7 @@ final class RocksDatabase implements StoreDatabase {
                         batch.put(array(change.getKey()), array(value));
                     }
                 }
+                gaps.set(Objects.requireNonNull(gaps.get()).after(changes));
                 rocks.write(StoreTuning.UNLOGGED, batch);
                 return MEMTABLES.wrote(this, batch.getDataSize() + (long) ENTRY_OVERHEAD * changes.size());
             }
@@ -228,6 +258,7 @@ final class RocksDatabase implements StoreDatabase {
     /** The entries at a snapshot. Its owner closes it only when no read of it runs. */
     private final class Pinned implements EntrySource {
         private final Snapshot snapshot;
+        private volatile KeyGaps known = Objects.requireNonNull(gaps.get());
 
         Pinned(Snapshot snapshot) {
             this.snapshot = snapshot;
@@ -253,7 +284,36 @@ final class RocksDatabase implements StoreDatabase {
 
         @Override
         public List<Map.Entry<Bytes, Bytes>> page(KeyRange range) throws IOException {
-            return whileOpen(() -> pageAt(unreleased(), range));
+            return whileOpen(() -> pageBeyondGaps(unreleased(), range));
+        }
+
+        private List<Map.Entry<Bytes, Bytes>> pageBeyondGaps(Snapshot at, KeyRange range) throws RocksDBException {
+            KeyGaps before = known;
+            KeyRange rest = before.skip(range);
+            if (rest == null) {
+                return List.of();
+            }
+            Page page = pageAt(at, rest, SHORT_RUN);
+            List<Map.Entry<Bytes, Bytes>> found = page.entries();
+            if (!found.isEmpty() || !page.interrupted()) {
+                return found;
+            }
+            KeyGaps learnt = before;
+            while (rest != null && found.isEmpty()) {
+                KeyRange part = learnt.untilGap(rest);
+                found = pageAt(at, part.limit(1), ANY_RUN).entries();
+                if (!found.isEmpty()) {
+                    Bytes key = found.get(0).getKey();
+                    part = part.isReversed() ? part.after(key) : part.before(key);
+                }
+                learnt = learnt.with(part);
+                rest = KeyGaps.beyond(rest, part);
+                rest = rest == null ? null : learnt.skip(rest);
+            }
+            known = learnt;
+            // After a write, the gaps of this snapshot may hold entries.
+            gaps.compareAndSet(before, learnt);
+            return found;
         }
 
         @Override
