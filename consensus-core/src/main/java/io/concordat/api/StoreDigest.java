@@ -49,15 +49,17 @@ public final class StoreDigest {
     }
 
     public void add(Bytes key, Bytes value) {
-        change(key, value, 1);
+        expand(key, value);
+for (int i = 0; i < sums.length; i++) { sums[i] = (short) (sums[i] + entry[i]); }
     }
 
     /** {@code value} is the one that was added. */
     public void remove(Bytes key, Bytes value) {
-        change(key, value, -1);
+        expand(key, value);
+for (int i = 0; i < sums.length; i++) { sums[i] = (short) (sums[i] - entry[i]); }
     }
 
-    private void change(Bytes key, Bytes value, int sign) {
+    private void expand(Bytes key, Bytes value) {
         Hash seed = Hash.of(new ByteWriter(4).u32(key.length()).toBytes(), key, value);
         try {
             cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(seed.bytes().toArray(), "AES"), FIRST_BLOCK);
@@ -66,9 +68,6 @@ public final class StoreDigest {
             throw new IllegalStateException("this JVM has no AES with keys of 256 bits", e);
         }
         ByteBuffer.wrap(expanded).asShortBuffer().get(entry);
-        for (int i = 0; i < sums.length; i++) {
-            sums[i] = (short) (sums[i] + sign * entry[i]);
-        }
     }
 
     /** To be stored with a checkpoint, so that a start need not read all entries. */

@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
 public final class LedgerImport extends TypedStateMachine<LedgerImport.Add, Long> {
     public record Add(String account, long amount) {}
 
-    private static final Codec.Pair<Add, Long> CODEC = RecordCodec.pair(Add.class, Long.class);
+    static final Codec.Pair<Add, Long> CODEC = RecordCodec.pair(Add.class, Long.class);
 
     private @Nullable StateMap<Long> balances;
 
-    private LedgerImport() {
+    LedgerImport() {
         super(CODEC);
     }
 
@@ -78,7 +78,7 @@ public final class LedgerImport extends TypedStateMachine<LedgerImport.Add, Long
         }
     }
 
-    private static Add opening(int account) {
+    static Add opening(int account) {
         return new Add("account-" + account, 1 + account % 20);
     }
 
@@ -89,7 +89,7 @@ public final class LedgerImport extends TypedStateMachine<LedgerImport.Add, Long
     }
 
     /** One sequence, with the rate of each tenth of it. */
-    private static String importAll(TypedGroup<Add, Long> ledger, int accounts) {
+    static String importAll(TypedGroup<Add, Long> ledger, int accounts) {
         int tenth = accounts / 10;
         long[] nanos = new long[11];
         int[] done = {0};
