@@ -2,7 +2,7 @@
 # Shows: three programs with 256 MiB of heap each import 20,000,000 accounts into RocksDbStore; a killed and an emptied one catch up; needs 10 GB of disk
 # Scale: 0.1
 #
-# The ledger is that of ledger-import, with the default settings. One program imports the accounts, and then updates 1,000,000 random
+# The ledger is that of ledger-import, and only jvm.heap is set. One program imports the accounts, and then updates 1,000,000 random
 # ones. Another is killed at once, and the third then loses its data and its store. Each is timed until it is ready and has the last
 # updates in its own state. For comparison, the same load runs in heaps of 3 GiB, with at most 2,000,000 accounts or HEAP_ACCOUNTS.
 . "$(dirname "$0")/../lib/lib.sh"

@@ -50,13 +50,17 @@ public final class StoreDigest {
 
     public void add(Bytes key, Bytes value) {
         expand(key, value);
-for (int i = 0; i < sums.length; i++) { sums[i] = (short) (sums[i] + entry[i]); }
+        for (int i = 0; i < sums.length; i++) {
+            sums[i] = (short) (sums[i] + entry[i]);
+        }
     }
 
     /** {@code value} is the one that was added. */
     public void remove(Bytes key, Bytes value) {
         expand(key, value);
-for (int i = 0; i < sums.length; i++) { sums[i] = (short) (sums[i] - entry[i]); }
+        for (int i = 0; i < sums.length; i++) {
+            sums[i] = (short) (sums[i] - entry[i]);
+        }
     }
 
     private void expand(Bytes key, Bytes value) {

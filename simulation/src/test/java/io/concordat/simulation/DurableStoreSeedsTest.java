@@ -11,7 +11,10 @@ import io.concordat.config.Settings;
 import io.concordat.engine.internal.snapshot.MemoryStore;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.raft.RaftFactory;
+import io.concordat.simulation.internal.machines.Table;
+import io.concordat.simulation.internal.machines.TableWorkload;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -59,6 +62,24 @@ class DurableStoreSeedsTest {
     @Test
     void underPbftEachCommandTakesEffectOnce() {
         passes(Simulation.of(new PbftFactory()).nodes(4).faults("all,changes").seeds(1, Seeds.last(1, 50)));
+    }
+
+    @Test
+    @Tag("nightly")
+    void aKeyedStoreOutlastsFailedCommandsAndFailedWrites() {
+        TableWorkload table = new TableWorkload(
+                new Table(Table.Home.KEYED_STORE, 24, 16, false, 0.2, Long.MAX_VALUE), Workload.registers());
+        for (Simulation simulation : List.of(
+                Simulation.of(new RaftFactory()).seeds(1, 4),
+                Simulation.of(new PbftFactory()).nodes(4).seeds(1, 2))) {
+            simulation
+                    .workload(table.workload())
+                    .machinesPerMember(table::machinesOfOneMember)
+                    .faults("failed-sync,changes")
+                    .time(Duration.ofSeconds(6))
+                    .run()
+                    .orThrow();
+        }
     }
 
     private void passes(Simulation simulation) {
