@@ -5,6 +5,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.ReplaySettings;
 import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
 import io.concordat.node.NodeMain.LogRotation;
 import io.concordat.node.internal.directory.NodeHomes;
@@ -261,7 +262,7 @@ public final class NodeProcesses {
         nodes().forEach(node -> process(node).ifPresent(p -> running.put(node, p)));
         // The process of another user refuses the signal.
         running.values().removeIf(process -> !process.destroy());
-        running.forEach((node, process) -> awaitEnd(process, STOP_TIMEOUT.plus(sealing(node))));
+        running.forEach((node, process) -> awaitEnd(process, STOP_TIMEOUT.plus(savingAndSealing(node))));
         return List.copyOf(running.keySet());
     }
 
@@ -307,17 +308,26 @@ public final class NodeProcesses {
         Volume.clear(home(node).resolve(NodeFile.DATA));
     }
 
-    private Duration sealing(int node) {
+    private Duration savingAndSealing(int node) {
         try {
             long bytes = Volume.walk(home(node).resolve(NodeFile.DATA).toRealPath()).stream()
                     .mapToLong(file -> file.toFile().length())
                     .sum();
-            return Duration.ofSeconds(bytes / SEALED_PER_SECOND)
-                    .plusNanos(ReplaySettings.saveNanos(Settings.NONE, bytes));
+            return Duration.ofSeconds(bytes / SEALED_PER_SECOND).plus(saving(node, bytes));
         } catch (IOException | UncheckedIOException e) {
             // Files come and go while the node stops.
-            return STOP_TIMEOUT;
+            return STOP_TIMEOUT.plus(saving(node, Long.MAX_VALUE));
         }
+    }
+
+    Duration saving(int node, long bytes) {
+        Settings settings;
+        try {
+            settings = NodeFile.read(home(node)).settings();
+        } catch (ConfigRefused e) {
+            settings = Settings.NONE; // a file that was edited after the start must not prevent the stop
+        }
+        return Duration.ofNanos(ReplaySettings.saveNanos(settings, bytes));
     }
 
     private static void awaitEnd(ProcessHandle process, Duration timeout) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +36,20 @@ class NodeProcessesTest {
 
         assertThat(processes.startAll(Duration.ofMinutes(1))).isEmpty();
         assertThat(processes.process(1)).contains(rivals.get(0).toHandle());
+    }
+
+    @Test
+    void aStopAllowsTheSaveTimeoutOfTheNodeOrElseTheDefault() throws Exception {
+        Path cluster = temporary.resolve("c");
+        new ClusterInit(cluster, "raft", 1, List.of("127.0.0.1"), PortAllocator.freeRun(10), Map.of(), false).write();
+        NodeProcesses processes = new NodeProcesses(cluster);
+        Path file = processes.home(1).resolve("node.toml");
+
+        Files.writeString(file, "node = 1\nreplay.save-timeout = \"600s\"\n");
+        assertThat(processes.saving(1, 0)).isEqualTo(Duration.ofMinutes(10));
+
+        Files.writeString(file, "node = ");
+        assertThat(processes.saving(1, Long.MAX_VALUE)).isEqualTo(Duration.ofMinutes(1));
     }
 
     /** Runs the same command, and returns when that process holds the directory. */
