@@ -387,8 +387,19 @@ public final class SnapshotFetch {
                 return work.run();
             } catch (IOException e) {
                 draft.abandon();
-                boolean disproved = e instanceof DamagedSnapshotException damage && damage.disproved();
-                return () -> outcome.accept(new Event.SnapshotFailed(id, disproved, String.valueOf(e.getMessage())));
+                String reason = String.valueOf(e.getMessage());
+                return e instanceof DamagedSnapshotException damage
+                        ? () -> outcome.accept(new Event.SnapshotFailed(id, damage.disproved(), reason))
+                        : () -> failAfterPause(reason);
+            }
+        });
+    }
+
+    /** The cause is this member's disk or store, so an attempt that followed at once would fail in the same way. */
+    private void failAfterPause(String reason) {
+        schedule(TIMEOUT_NANOS, () -> {
+            if (!abandoned) {
+                outcome.accept(new Event.SnapshotFailed(id, false, reason));
             }
         });
     }

@@ -279,6 +279,19 @@ class SnapshotFetchTest {
     }
 
     @Test
+    void aTransferIntoTheStoreOfAnotherMemberIsNotRepeatedAtOnce() throws IOException {
+        durableSources(100, 2);
+        myStore.save("of-another-member-0");
+
+        for (int i = 0; i < 2; i++) {
+            Attempt attempt = new Attempt(wanted.id(), 2).run();
+
+            assertThat(attempt.failure).contains("the durable store belongs to");
+            assertThat(attempt.now).isGreaterThanOrEqualTo(3 * SECOND);
+        }
+    }
+
+    @Test
     void aForgedStoreIsDeletedAndAnotherMemberIsAsked() throws IOException {
         Bytes content = durableSources(2 << 20, 2, 3);
         sources.get(2).forgedStore = true;
