@@ -74,19 +74,19 @@ public final class ClusterMemory {
 
     GroupUse useOf(int group) {
         Function<MemoryReport, GroupUse> use = report -> report.groups().getOrDefault(group, GroupUse.NONE);
-        List<Bytes> keys = reports.values().stream()
-                .map(use)
-                .sorted(Comparator.comparingLong(GroupUse::ofKey).reversed())
-                .map(GroupUse::fullestKey)
-                .toList();
-        return new GroupUse(
-                attested(report -> use.apply(report).state()),
-                attested(report -> use.apply(report).ofKey()),
-                keys.stream()
-                        .filter(key -> Collections.frequency(keys, key) >= roster.oneCorrect())
-                        .findFirst()
-                        .orElse(Bytes.EMPTY),
-                attested(report -> use.apply(report).ofEtcd()));
+        Map<Bytes, Long> keys = new TreeMap<>();
+        for (MemoryReport each : reports.values()) {
+            for (Bytes key : use.apply(each).ofKeys().keySet()) {
+                keys.put(key, attested(report -> use.apply(report).ofKeys().getOrDefault(key, 0L)));
+            }
+        }
+        // Members at different positions may agree that a key is so full, but not on which one.
+        long fullest = attested(report -> use.apply(report).ofFullestKey());
+        if (!keys.containsValue(fullest)) {
+            keys.put(Bytes.EMPTY, fullest);
+        }
+        return new GroupUse(attested(report -> use.apply(report).state()), keys, attested(report -> use.apply(report)
+                .ofEtcd()));
     }
 
     /** The highest value that a correct voter reaches; 0 if too few have reported. */

@@ -70,7 +70,8 @@ record HeapDivision(Configuration present, Configuration added, ClusterMemory me
                     .heap();
             throw new PlanRefused(
                     PlanRefused.Reason.STATE_TOO_LARGE,
-                    largest.user() + " holds " + largest.used() + " bytes, but would be limited to " + largest.limit(),
+                    largest.user() + " holds " + mebibytes(largest.used() + MIB - 1) + ", but would be limited to "
+                            + mebibytes(largest.limit()),
                     "less data, an entry for that group in " + GroupLimits.BY_GROUP + ", or jvm.heap = "
                             + mebibytes(heap) + " or more");
         }

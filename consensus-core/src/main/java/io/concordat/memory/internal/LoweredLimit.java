@@ -37,8 +37,10 @@ record LoweredLimit(String user, String setting, long used, long limit) {
                 all.add(new LoweredLimit(name, setting, use.state(), after.state()));
             }
             if (after.perClient() < before.perClient()) {
-                String key = nameOf(use.fullestKey(), present) + " in " + name;
-                all.add(new LoweredLimit(key, PER_CLIENT.key, use.ofKey(), after.perClient()));
+                use.ofKeys().forEach((key, bytes) -> {
+                    String user = nameOf(key, present) + " in " + name;
+                    all.add(new LoweredLimit(user, PER_CLIENT.key, bytes, after.perClient()));
+                });
             }
             if (use.ofEtcd() > 0) {
                 EtcdQuota quota = EtcdQuota.of(next, group.name());

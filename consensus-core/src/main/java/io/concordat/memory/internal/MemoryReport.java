@@ -2,8 +2,10 @@ package io.concordat.memory.internal;
 
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -26,8 +28,10 @@ public record MemoryReport(long heap, long keptChanges, SortedMap<Integer, Group
                 ? out
                 : out.u64(heap).u64(keptChanges).list(groups.entrySet(), (each, to) -> {
                     GroupUse use = each.getValue();
-                    to.u32(each.getKey()).u64(use.state()).u64(use.ofKey());
-                    to.sized(use.fullestKey()).u64(use.ofEtcd());
+                    to.u32(each.getKey()).u64(use.state());
+                    to.list(use.ofKeys().entrySet(), (key, list) -> list.sized(key.getKey())
+                            .u64(key.getValue()));
+                    to.u64(use.ofEtcd());
                 });
     }
 
@@ -38,10 +42,18 @@ public record MemoryReport(long heap, long keptChanges, SortedMap<Integer, Group
         long heap = size(in);
         long keptChanges = size(in);
         SortedMap<Integer, GroupUse> groups = new TreeMap<>();
-        for (int left = in.count(32); left > 0; left--) {
-            groups.put(in.u32(), new GroupUse(size(in), size(in), in.sized(32), size(in)));
+        for (int left = in.count(24); left > 0; left--) {
+            groups.put(in.u32(), new GroupUse(size(in), keys(in), size(in)));
         }
         return new MemoryReport(heap, keptChanges, groups);
+    }
+
+    private static Map<Bytes, Long> keys(ByteReader in) throws MalformedException {
+        Map<Bytes, Long> keys = new TreeMap<>();
+        for (int left = in.count(12); left > 0; left--) {
+            keys.put(in.sized(32), size(in));
+        }
+        return keys;
     }
 
     private static long size(ByteReader in) throws MalformedException {

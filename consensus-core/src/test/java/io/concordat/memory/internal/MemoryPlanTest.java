@@ -166,7 +166,7 @@ class MemoryPlanTest {
     void aNinthGroupHalvesTheLimitsOnlyIfAllStayBelowTheWarning(
             long group, long key, long etcd, long limit, String named) {
         Configuration eight = eightGroups("raft");
-        ClusterMemory memory = memory(eight, 512, new GroupUse(group * MIB, key * MIB, KEY, etcd * MIB));
+        ClusterMemory memory = memory(eight, 512, new GroupUse(group * MIB, Map.of(KEY, key * MIB), etcd * MIB));
 
         Configuration nine = created(eight, 1, memory);
 
@@ -176,9 +176,22 @@ class MemoryPlanTest {
     }
 
     @Test
+    void eachKeyThatIsLeftNearlyFullGetsAWarning() {
+        Configuration eight = eightGroups("pbft");
+        Map<Bytes, Long> keys = Map.of(KEY, 13 * MIB, Bytes.utf8("second"), 12 * MIB, Bytes.utf8("small"), MIB);
+        ClusterMemory memory = memory(eight, 512, new GroupUse(26 * MIB, keys, 0));
+
+        assertThat(Consequences.ofChange(eight, created(eight, 1, memory), memory)
+                        .warnings())
+                .filteredOn(line -> line.contains("client key"))
+                .hasSize(2)
+                .anyMatch(line -> line.contains("acme"));
+    }
+
+    @Test
     void aCreationIsRefusedOnlyIfNoLimitFitsTheHeapAndTheStates() {
         Configuration eight = eightGroups("raft");
-        GroupUse use = new GroupUse(29 * MIB, 0, KEY, 0);
+        GroupUse use = new GroupUse(29 * MIB, Map.of(), 0);
         assertThatThrownBy(() -> created(eight, 1, memory(eight, 512, use)))
                 .isInstanceOfSatisfying(
                         PlanRefused.class, e -> assertThat(e.reason).isEqualTo(PlanRefused.Reason.STATE_TOO_LARGE))
@@ -199,7 +212,7 @@ class MemoryPlanTest {
         for (MemoryReport lie : List.of(
                 MemoryReport.NONE,
                 report(512, GroupUse.NONE),
-                new MemoryReport(most, most, new TreeMap<>(Map.of(0, new GroupUse(most, most, KEY, most)))))) {
+                new MemoryReport(most, most, new TreeMap<>(Map.of(0, new GroupUse(most, Map.of(KEY, most), most)))))) {
             ClusterMemory memory = memory(first, correct, lie);
             assertThat(memory.hasOldVoter()).isFalse();
             assertThat(state(created(first, 20, memory))).isEqualTo(128);
@@ -287,7 +300,7 @@ class MemoryPlanTest {
     void aReportBeginsWithWhatOldClientsRead() throws MalformedException {
         Configuration first = cluster("raft", Settings.NONE);
         Abilities code = new Abilities(6, new TreeMap<>(), new TreeMap<>());
-        MemoryReport memory = report(512, new GroupUse(3, 2, KEY, 1));
+        MemoryReport memory = report(512, new GroupUse(3, Map.of(KEY, 2L), 1));
         Bytes old = new NodeReport(1, first, 0, code, new TreeMap<>()).encode();
         Bytes whole = new NodeReport(1, first, 0, code, new TreeMap<>(), memory).encode();
 

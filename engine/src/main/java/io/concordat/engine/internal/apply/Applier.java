@@ -175,7 +175,7 @@ public final class Applier {
                 clock, hasher, divergence.hashes, this::freeze, frozen -> Fingerprint.valueOf(frozen.root()));
         this.clusterNanos = first.effectiveNanos();
         this.metrics = first.metrics();
-        this.room = new RoomWatch(name, first.useOfGroup(), first.useOfFullestClient(), metrics);
+        this.room = new RoomWatch(name, first.useOfGroup(), first.useOfFullestClients(), metrics);
         this.applied = first.appliedIndex();
         StaleAnswers answers = new StaleAnswers(context, divergence, calls, () -> stopped ? null : machine);
         context.parts().localReads.attach(answers, applied, context.limits());
@@ -241,7 +241,7 @@ public final class Applier {
     private void refresh() {
         SortedMap<String, Long> before = metrics;
         metrics = machine().metrics();
-        room.refresh(machine().useOfGroup(), machine().useOfFullestClient(), metrics);
+        room.refresh(machine().useOfGroup(), machine().useOfFullestClients(), metrics);
         boolean idle = !standing.quarantined()
                 && samples.tick(applied)
                 && metrics.equals(before)
@@ -596,7 +596,7 @@ public final class Applier {
         refreshSoon();
         applied = index;
         stateBytes = machine().stateBytes();
-        room.executed(stateBytes, machine()::useOfFullestClient);
+        room.executed(stateBytes, machine()::useOfFullestClients);
         clusterNanos = machine().effectiveNanos();
         noteEnd();
         queries.reached(machine());

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.apply;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EtcdQuota;
 import io.concordat.engine.internal.execution.StateLimit;
 import io.concordat.engine.internal.execution.StateUse;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /** Reports how full a state is, and warns in the log before commands are refused. */
@@ -26,26 +28,29 @@ public final class RoomWatch {
     private volatile GroupUse use;
     private long notedPercent;
 
-    RoomWatch(String group, StateUse ofGroup, StateUse ofClient, Map<String, Long> metrics) {
+    RoomWatch(String group, StateUse ofGroup, List<StateUse> ofFullestClients, Map<String, Long> metrics) {
         this.group = group;
         this.ofGroup = ofGroup;
-        this.ofClient = ofClient;
+        this.ofClient = ofFullestClients.get(0);
         this.ofEtcd = useOfEtcd(metrics);
-        this.use = new GroupUse(ofGroup.bytes(), ofClient.bytes(), ofClient.key(), ofEtcd.bytes());
+        this.use = new GroupUse(ofGroup.bytes(), byKey(ofFullestClients), ofEtcd.bytes());
     }
 
     /**
      * After each batch: keeps {@link #use} current, because a burst can fill a limit between two refreshes. Finding the
-     * fullest key visits all keys, so that waits until the state has moved by a hundredth of a limit. Metrics would
+     * fullest keys visits all keys, so that waits until the state has moved by a hundredth of a limit. Metrics would
      * call the user's code, so an etcd store is charged with all growth since the last refresh.
      */
-    void executed(long stateBytes, Supplier<StateUse> ofFullestClient) {
+    void executed(long stateBytes, Supplier<List<StateUse>> ofFullestClients) {
         long limit = Math.min(ofGroup.limit().bytes(), ofClient.limit().bytes());
         if (Math.abs(stateBytes - use.state()) > limit / 100) {
-            StateUse key = ofFullestClient.get();
             long etcd = ofEtcd.limit().bytes() == 0 ? 0 : ofEtcd.bytes() + Math.max(0, stateBytes - ofGroup.bytes());
-            use = new GroupUse(stateBytes, key.bytes(), key.key(), etcd);
+            use = new GroupUse(stateBytes, byKey(ofFullestClients.get()), etcd);
         }
+    }
+
+    private static Map<Bytes, Long> byKey(List<StateUse> uses) {
+        return uses.stream().collect(Collectors.toMap(StateUse::key, StateUse::bytes));
     }
 
     /** For the administrator who plans a change. */
@@ -54,11 +59,11 @@ public final class RoomWatch {
     }
 
     /** On the applying loop, about once a second. */
-    void refresh(StateUse ofGroup, StateUse ofFullestClient, Map<String, Long> metrics) {
+    void refresh(StateUse ofGroup, List<StateUse> ofFullestClients, Map<String, Long> metrics) {
         this.ofGroup = ofGroup;
-        this.ofClient = ofFullestClient;
+        this.ofClient = ofFullestClients.get(0);
         this.ofEtcd = useOfEtcd(metrics);
-        this.use = new GroupUse(ofGroup.bytes(), ofClient.bytes(), ofClient.key(), ofEtcd.bytes());
+        this.use = new GroupUse(ofGroup.bytes(), byKey(ofFullestClients), ofEtcd.bytes());
         long percent = fullest().percent();
         String warning = warning();
         if (!warning.isEmpty() && percent >= notedPercent + STEP) {

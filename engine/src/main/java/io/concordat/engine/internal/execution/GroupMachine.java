@@ -597,8 +597,8 @@ public final class GroupMachine {
     }
 
     /** Takes a pass over the client keys. */
-    public StateUse useOfFullestClient() {
-        return quota.ofFullestClient();
+    public List<StateUse> useOfFullestClients() {
+        return quota.ofFullestClients();
     }
 
     /** The keyed state as it is now, in O(1). */

@@ -11,6 +11,8 @@ import io.concordat.config.Settings;
 import io.concordat.engine.internal.legacy.FlatQuota;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
+import io.concordat.memory.internal.GroupUse;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -122,13 +124,15 @@ final class StateQuota {
         return new StateUse(size(), bounds.ofGroup());
     }
 
-    /** Among the keys that have a limit of their own. */
-    StateUse ofFullestClient() {
-        return used.entrySet().stream()
+    /** Among the keys that have a limit of their own, the fullest first. Without such keys, one unused limit. */
+    List<StateUse> ofFullestClients() {
+        List<StateUse> fullest = used.entrySet().stream()
                 .filter(use -> !use.getKey().isEmpty() && !bounds.mayFill().test(use.getKey()))
-                .max(Map.Entry.comparingByValue())
+                .sorted(Map.Entry.<Bytes, Long>comparingByValue().reversed())
+                .limit(GroupUse.KEYS)
                 .map(use -> new StateUse(use.getValue(), bounds.ofClient(), use.getKey()))
-                .orElse(new StateUse(0, bounds.ofClient()));
+                .toList();
+        return fullest.isEmpty() ? List.of(new StateUse(0, bounds.ofClient())) : fullest;
     }
 
     /**

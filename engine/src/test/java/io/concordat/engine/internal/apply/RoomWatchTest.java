@@ -7,6 +7,7 @@ import io.concordat.change.internal.GroupLimits;
 import io.concordat.engine.internal.execution.StateLimit;
 import io.concordat.engine.internal.execution.StateUse;
 import io.concordat.memory.internal.GroupUse;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -14,24 +15,24 @@ class RoomWatchTest {
     @Test
     void aBurstIsReportedBeforeTheNextRefresh() {
         StateUse little = new StateUse(1_000, new StateLimit(GroupLimits.STATE, 1 << 20));
-        RoomWatch watch =
-                new RoomWatch("main", little, little, Map.of("etcd.bytes", 900L, "etcd.quota-bytes", 1L << 19));
+        RoomWatch watch = new RoomWatch(
+                "main", little, List.of(little), Map.of("etcd.bytes", 900L, "etcd.quota-bytes", 1L << 19));
         Bytes key = Bytes.utf8("key");
 
-        watch.executed(101_000, () -> new StateUse(100_000, little.limit(), key));
+        watch.executed(101_000, () -> List.of(new StateUse(100_000, little.limit(), key)));
 
-        assertThat(watch.use()).isEqualTo(new GroupUse(101_000, 100_000, key, 100_900));
+        assertThat(watch.use()).isEqualTo(new GroupUse(101_000, Map.of(key, 100_000L), 100_900));
     }
 
     @Test
     void anEtcdStoreWarnsOfItsQuotaWhileItsGroupHasRoom() {
         StateUse little = new StateUse(1_000, new StateLimit(GroupLimits.STATE, 1 << 20));
-        RoomWatch watch = new RoomWatch("main", little, little, Map.of());
+        RoomWatch watch = new RoomWatch("main", little, List.of(little), Map.of());
 
-        watch.refresh(little, little, Map.of("etcd.bytes", 900L, "etcd.quota-bytes", 1_024L));
+        watch.refresh(little, List.of(little), Map.of("etcd.bytes", 900L, "etcd.quota-bytes", 1_024L));
         assertThat(watch.warning()).contains("group main uses 87%", "1KiB (etcd.quota)");
 
-        watch.refresh(little, little, Map.of("etcd.bytes", 800L, "etcd.quota-bytes", 1_024L));
+        watch.refresh(little, List.of(little), Map.of("etcd.bytes", 800L, "etcd.quota-bytes", 1_024L));
         assertThat(watch.warning()).isEmpty();
     }
 }

@@ -127,7 +127,7 @@ class StateRoomTest {
         assertThat(fill(guest, SMALL)).isEqualTo(room);
         machine = continued(shared);
         delete(guest, room);
-        assertThat(machine.useOfFullestClient().bytes()).isZero();
+        assertThat(machine.useOfFullestClients().get(0).bytes()).isZero();
         assertThat(fill(guest, SMALL)).isEqualTo(room);
     }
 
@@ -164,13 +164,14 @@ class StateRoomTest {
         int share = fill(guest, LARGE);
         assertThat(reply)
                 .contains("a client key in group ledger", "32KiB (limits.state-bytes-per-client)", "config set");
-        assertThat(machine.useOfFullestClient().warning("ledger").orElseThrow()).contains("a client key", "99%");
+        assertThat(machine.useOfFullestClients().get(0).warning("ledger").orElseThrow())
+                .contains("a client key", "99%");
         assertThat(machine.useOfGroup().warning("ledger")).isEmpty();
         delete(guest, share);
 
         assertThat(fill(program, LARGE)).isGreaterThan(2 * share - 5);
         assertThat(reply).contains("the state of group ledger", "64KiB (limits.state-bytes)", "config set");
-        assertThat(machine.useOfFullestClient().warning("ledger")).isEmpty();
+        assertThat(machine.useOfFullestClients().get(0).warning("ledger")).isEmpty();
         assertThat(machine.useOfGroup().warning("ledger")).isPresent();
     }
 
