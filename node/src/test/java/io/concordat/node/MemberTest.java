@@ -146,11 +146,16 @@ class MemberTest {
         assertThat(submit(1, "after the move")).isEqualTo("2");
     }
 
+    /** A running node may rename a file that ends with ".next" at any moment. */
     private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> all = Files.walk(from)) {
+        Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES);
+        if (!Files.isDirectory(from)) {
+            return;
+        }
+        try (Stream<Path> all = Files.list(from)) {
             for (Path path : all.toList()) {
-                if (!path.endsWith("LOCK")) {
-                    Files.copy(path, to.resolve(from.relativize(path)), StandardCopyOption.COPY_ATTRIBUTES);
+                if (!path.endsWith("LOCK") && !path.toString().endsWith(".next")) {
+                    copy(path, to.resolve(path.getFileName()));
                 }
             }
         }
