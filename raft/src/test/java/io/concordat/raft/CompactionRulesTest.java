@@ -146,12 +146,13 @@ class CompactionRulesTest {
     @Test
     void aDurableStoreRaisesTheBoundToItsSize() {
         assertThat(boundaryAfterTwentyMebibytesOfLog(31L << 20, 1)).isEqualTo(1);
-        assertThat(boundaryAfterTwentyMebibytesOfLog(11L << 20, 1)).isEqualTo(10);
+        assertThat(boundaryAfterTwentyMebibytesOfLog(11L << 20, 1)).isEqualTo(9);
     }
 
     @Test
-    void aStateInTheHeapDoesNotRaiseTheBound() {
-        assertThat(boundaryAfterTwentyMebibytesOfLog(31L << 20, 31)).isEqualTo(19);
+    void aStateInTheHeapRaisesTheBoundOnlyIfItIsLarge() {
+        assertThat(boundaryAfterTwentyMebibytesOfLog(31L << 20, 31)).isEqualTo(1);
+        assertThat(boundaryAfterTwentyMebibytesOfLog(11L << 20, 11)).isEqualTo(19);
     }
 
     /** A follower fetches the first of twenty snapshots. */
