@@ -411,6 +411,9 @@ class DifferingMembersTest {
         ScriptedChanges script =
                 ScriptedChanges.withGroups(plan("raft", 3, Map.of("snapshot.every-commands", "20")), 1);
         SimulatedNode node = outvote(script, script.cluster.node(2));
+        script.until(
+                "a snapshot holds the damage",
+                () -> node.host().orElseThrow().metrics(0).getSnapshotIndex() > 0);
         script.isolate(node, true);
         script.pass(200);
         node.crash();
