@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A session keeps as many commands in flight as the members name. */
 class SessionShareTest {
@@ -63,8 +64,60 @@ class SessionShareTest {
                 .isEqualTo(100_000);
     }
 
+    /** A group that has just stalled names no share, as if it were crowded. */
+    @Test
+    void oneStallAfterASlowAnswerIsNoReasonToPause() {
+        ClientFixture world = new ClientFixture();
+        world.nodes.shares.putAll(Map.of(1, 0, 2, 0, 3, 0));
+        ClientSession session = world.openSession();
+        answerAfter(world, 500, submit(session, 1));
+        answerAfter(world, 9_000, submit(session, 1));
+
+        assertThat(millisUntilItSends(world, session)).isLessThan(100);
+    }
+
+    /** Answers that take 0.8 s more than half of the timeout call for a pause of 0.4 to 1.2 s. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aPauseInACrowdGrowsOnceForEachRoundTrip(int commands) {
+        for (int seed = 1; seed <= 10; seed++) {
+            ClientFixture world = new ClientFixture(seed, Limits.DEFAULTS);
+            world.nodes.shares.putAll(Map.of(1, 4, 2, 4, 3, 4));
+            ClientSession session = world.openSession();
+            answerAfter(world, 1_800, submit(session, 1, Duration.ofSeconds(2)));
+            world.nodes.shares.replaceAll((node, share) -> 0);
+            answerAfter(world, 1_800, submit(session, commands, Duration.ofSeconds(2)));
+
+            assertThat(millisUntilItSends(world, session)).isBetween(390, 1_220);
+        }
+    }
+
+    private static void answerAfter(ClientFixture world, int millis, List<CompletableFuture<Outcome>> outcomes) {
+        world.runtime.run(Duration.ofMillis(millis));
+        while (!world.nodes.arrived.isEmpty()) {
+            world.nodes.execute(world.nodes.next());
+        }
+        world.settle();
+        assertThat(outcomes).allMatch(outcome -> outcome.getNow(null) instanceof Outcome.Reply);
+    }
+
+    private static int millisUntilItSends(ClientFixture world, ClientSession session) {
+        CompletableFuture<Outcome> outcome = submit(session, 1).get(0);
+        int millis = 0;
+        while (!outcome.isDone()
+                && world.nodes.arrived.stream().noneMatch(each -> each.bundle().count() > 0)) {
+            world.runtime.run(Duration.ofMillis(10));
+            millis += 10;
+        }
+        return millis;
+    }
+
     private static List<CompletableFuture<Outcome>> submit(ClientSession session, int commands) {
-        return Stream.generate(() -> session.submit(Bytes.utf8("x"), Duration.ofSeconds(10)))
+        return submit(session, commands, Duration.ofSeconds(10));
+    }
+
+    private static List<CompletableFuture<Outcome>> submit(ClientSession session, int commands, Duration timeout) {
+        return Stream.generate(() -> session.submit(Bytes.utf8("x"), timeout))
                 .limit(commands)
                 .toList();
     }

@@ -116,12 +116,20 @@ final class SessionPace {
     void answered(long sentAt, long timeoutNanos) {
         fastestNanos = Math.min(fastestNanos, context.now() - sentAt);
         answers = Math.min(SAMPLES, answers + 1);
-        if (sentAt >= roundEndedAt && timeoutNanos > 0) {
-            fitTimeout(Math.max(1, context.now() - sentAt), timeoutNanos);
-        }
+        boolean endsRound = sentAt >= roundEndedAt;
         waited(sentAt);
-        // In a crowd even one command of each session is too much. Only pauses can move that wait into the clients.
-        long excess = roundNanos - timeoutNanos / 2;
+        if (endsRound && timeoutNanos > 0) {
+            fitTimeout(Math.max(1, roundNanos), timeoutNanos);
+            fitPause(timeoutNanos);
+        }
+    }
+
+    /**
+     * In a crowd even one command of each session is too much. Only pauses can move that wait into the clients. A
+     * single late answer does not count, because a group that has just stalled names no share either.
+     */
+    private void fitPause(long timeoutNanos) {
+        long excess = lastingNanos - timeoutNanos / 2;
         pauseNanos = inCrowd() && lastingNanos > PACE_NANOS
                 ? Math.max(0, Math.min(2 * timeoutNanos, pauseNanos + excess))
                 : 0;
