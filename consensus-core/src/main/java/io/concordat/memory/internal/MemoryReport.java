@@ -50,7 +50,12 @@ public record MemoryReport(long heap, long keptChanges, SortedMap<Integer, Group
 
     private static Map<Bytes, Long> keys(ByteReader in) throws MalformedException {
         Map<Bytes, Long> keys = new TreeMap<>();
-        for (int left = in.count(12); left > 0; left--) {
+        int count = in.count(12);
+        if (count > GroupUse.KEYS) {
+            throw new MalformedException(
+                    "a report names " + count + " keys of one group, but at most " + GroupUse.KEYS + " are allowed");
+        }
+        for (int left = count; left > 0; left--) {
             keys.put(in.sized(32), size(in));
         }
         return keys;

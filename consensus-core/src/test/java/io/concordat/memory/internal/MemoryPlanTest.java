@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
@@ -307,6 +308,18 @@ class MemoryPlanTest {
         assertThat(whole.slice(0, old.length())).isEqualTo(old);
         assertThat(ByteReader.all(old, NodeReport::decode).memory()).isEqualTo(MemoryReport.NONE);
         assertThat(ByteReader.all(whole, NodeReport::decode).memory()).isEqualTo(memory);
+    }
+
+    @Test
+    void aReportOfTooManyKeysIsRefused() {
+        Map<Bytes, Long> keys = new TreeMap<>();
+        IntStream.rangeClosed(0, GroupUse.KEYS).forEach(key -> keys.put(Bytes.utf8("key " + key), 1L));
+        Bytes report =
+                report(512, new GroupUse(3, keys, 0)).encode(new ByteWriter(64)).toBytes();
+
+        assertThatThrownBy(() -> ByteReader.all(report, MemoryReport::decode))
+                .isInstanceOf(MalformedException.class)
+                .hasMessageContaining("at most 4");
     }
 
     @ParameterizedTest
