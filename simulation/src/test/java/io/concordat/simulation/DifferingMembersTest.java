@@ -71,9 +71,10 @@ class DifferingMembersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raft", "pbft"})
-    void aRestartInIsolationDoesNotMakeAMemberForgetThatItDiffers(String protocol) {
+    @CsvSource({"raft, false", "pbft, false", "pbft, true"})
+    void aRestartInIsolationDoesNotMakeAMemberForgetThatItDiffers(String protocol, boolean lowDisk) {
         ScriptedChanges script = ScriptedChanges.withGroups(plan(protocol), 1);
+        script.cluster.node(2).disk.faults().low = lowDisk;
         SimulatedNode node = outvote(script, script.cluster.node(2));
         script.isolate(node, true);
         script.pass(200);
@@ -84,6 +85,7 @@ class DifferingMembersTest {
 
         assertThat(damage(node).outvoted()).isTrue();
         script.isolate(node, false);
+        node.disk.faults().low = false;
         awaitRepair(script);
     }
 

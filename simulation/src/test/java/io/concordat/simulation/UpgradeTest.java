@@ -2,9 +2,13 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.change.internal.Revisions;
+import io.concordat.client.Administration;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.raft.RaftFactory;
+import io.concordat.simulation.internal.clients.SimulatedClient;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
@@ -42,6 +46,31 @@ class UpgradeTest {
     @Test
     void aSessionThatEndsAfterTheSnapshotBelongsToTheOldLimits() {
         assertThat(upgrades(raft("upgrade,client-flood", 58))).contains("refused");
+    }
+
+    @Test
+    void aNodeWhoseDiskIsDownToItsReserveStartsWithNewRules() {
+        ScriptedChanges script = new ScriptedChanges(
+                ScriptedChanges.plan("raft").with(plan -> {
+                    plan.changes = Set.of();
+                    plan.clients = 1;
+                }),
+                cluster -> cluster.changes.revision() == Revisions.NEWEST);
+        SimulatedClient operator = script.run.clients.get(0);
+        SimulatedNode node = script.cluster.node(2);
+        script.pass(2_000);
+        operator.rest(true);
+        script.pass(3_000);
+        script.await(Administration.through(operator.client()).saveSnapshot(2, ScriptedChanges.TIMEOUT));
+        node.disk.faults().low = true;
+
+        script.cluster.nodes.forEach(SimulatedNode::crash);
+        script.cluster.upgrade();
+        node.start();
+        script.pass(100);
+
+        assertThat(script.cluster.invariants.checks.violations()).isEmpty();
+        assertThat(node.up()).isTrue();
     }
 
     private static Simulation raft(String faults, long seed) {

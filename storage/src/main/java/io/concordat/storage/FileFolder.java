@@ -122,8 +122,17 @@ final class FileFolder implements SnapshotFolder {
 
     @Override
     public void write(String name, Bytes content) throws IOException {
+        write(name, content, spendsReserve);
+    }
+
+    @Override
+    public void writeFromReserve(String name, Bytes content) throws IOException {
+        write(name, content, true);
+    }
+
+    private void write(String name, Bytes content, boolean fromReserve) throws IOException {
         mustBeSound();
-        if (!(spendsReserve ? space.keepsHalfTheReserve(content.length()) : space.hasRoomFor(content.length()))) {
+        if (!(fromReserve ? space.keepsHalfTheReserve(content.length()) : space.hasRoomFor(content.length()))) {
             throw new IOException("free space is below disk.reserve");
         }
         change(() -> fill(name, content));

@@ -167,6 +167,24 @@ class SnapshotFilesTest {
     }
 
     @Test
+    void aSmallFileMayTakeHalfOfTheReserve() throws Exception {
+        Path data = temporary.resolve("data");
+        long free = Files.getFileStore(temporary).getUsableSpace();
+        DataDirectory.create(data, StoredNode.CLUSTER, 1);
+        try (RocksDisk disk =
+                RocksDisk.open(DataDirectory.open(data, StoredNode.CLUSTER, 1), true, free, fresh -> {})) {
+            disk.snapshots(0).writeFromReserve("small", Bytes.utf8("content"));
+
+            assertThat(disk.snapshots(0).read("small", 100).toUtf8()).isEqualTo("content");
+        }
+        try (RocksDisk disk =
+                RocksDisk.open(DataDirectory.open(data, StoredNode.CLUSTER, 1), true, 3 * free, fresh -> {})) {
+            assertThatThrownBy(() -> disk.snapshots(0).writeFromReserve("small", Bytes.utf8("other")))
+                    .hasMessageContaining("reserve");
+        }
+    }
+
+    @Test
     @EnabledOnOs(OS.LINUX)
     void aFailedSyncFailsTheDiskButAFileThatCannotBeOpenedDoesNot() throws Exception {
         Path data = temporary.resolve("data");

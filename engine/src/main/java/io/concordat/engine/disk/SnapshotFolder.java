@@ -25,6 +25,14 @@ public interface SnapshotFolder {
      */
     void write(String name, Bytes content) throws IOException;
 
+    /**
+     * As {@link #write}, but it may take half of the reserve: for a small file that the next start must find. A node
+     * with little space still runs, so it must still be able to record what it has found out.
+     */
+    default void writeFromReserve(String name, Bytes content) throws IOException {
+        write(name, content);
+    }
+
     /** While true, writes may take half of the reserve: for a snapshot without which the node cannot start. */
     default void spendReserve(boolean allowed) {}
 

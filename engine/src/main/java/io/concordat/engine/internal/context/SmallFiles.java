@@ -11,7 +11,7 @@ final class SmallFiles {
     /** Durable when it returns. A crash leaves the old content or the new one. */
     static void replace(SnapshotFolder folder, String file, Bytes content) throws IOException {
         String next = file + ".next";
-        folder.write(next, content);
+        folder.writeFromReserve(next, content);
         folder.sync(next);
         folder.rename(next, file);
         folder.syncNames();

@@ -160,8 +160,17 @@ public final class OpenDisk implements Disk {
 
         @Override
         public void write(String name, Bytes bytes) throws IOException {
+            write(name, bytes, spendsReserve);
+        }
+
+        @Override
+        public void writeFromReserve(String name, Bytes bytes) throws IOException {
+            write(name, bytes, true);
+        }
+
+        private void write(String name, Bytes bytes, boolean fromReserve) throws IOException {
             change();
-            if (shortOfSpace() && !spendsReserve) {
+            if (shortOfSpace() && !fromReserve) {
                 throw new IOException("only the reserve of the disk is left");
             }
             incarnation.cpu().charge(Work.BYTE, bytes.length());
