@@ -9,9 +9,8 @@
 # The rates are those of the first and the
 # last tenth: at full scale, up to one million and up to ten million. The first includes the warm-up, so all ten are reported too.
 . "$(dirname "$0")/../lib/lib.sh"
+. "$ROOT/acceptance/lib/programs.sh"
 needs jcmd
-declare -A PIDS=()
-trap 'kill -9 ${PIDS[@]+"${PIDS[@]}"} 2> /dev/null; tidy_up' EXIT
 ACCOUNTS=$(scaled 10000000 10000)
 BASE=$(free_base_port)
 PEERS="a=127.0.0.1:$BASE,b=127.0.0.1:$((BASE + 10)),c=127.0.0.1:$((BASE + 20))"
@@ -25,23 +24,7 @@ compile_driver speed.LedgerImport "$EXAMPLES_CLASSPATH"
 (umask 077 && head -c 32 /dev/urandom | base64 > "$WORK/secret")
 
 # start NAME TASK...
-start() {
-  : > "$STATE/$1.out"
-  java -Xmx3g -XX:+ExitOnOutOfMemoryError ${CONCORDAT_NODE_OPTIONS:-} "${DRIVER[@]}" "$WORK" "$PEERS" "$@" \
-    >> "$STATE/$1.out" 2>> "$STATE/$1.log" &
-  PIDS[$1]=$!
-}
-
-all_run() { for pid in "${PIDS[@]}"; do kill -0 "$pid" 2> /dev/null || return 1; done; }
-
-# result NAME: waits for the line of its task
-result() {
-  local deadline=$((SECONDS + 1800))
-  until grep '^{' "$STATE/$1.out"; do
-    [ "$SECONDS" -lt "$deadline" ] && all_run || return 1
-    sleep 0.2
-  done
-}
+start() { start_program "$1" "$STATE/$1" 3g "$WORK" "$PEERS" "$@"; }
 
 live_mib() { jcmd "${PIDS[$1]}" GC.class_histogram | awk '/^Total/ { printf "%d", $3 / 1048576 }'; }
 
@@ -62,15 +45,12 @@ restart() {
 }
 
 IMPORTED=$(date +%s%3N)
-kill "${PIDS[a]}"
-wait "${PIDS[a]}" 2> /dev/null
+signal_programs TERM a
 STOP=$(($(date +%s%3N) - IMPORTED))
-unset 'PIDS[a]'
 
 # The snapshots of the other two would take the cores from a restart, so that waits for the end of the minute too.
 sleep $((STOP < 60000 ? 60 - STOP / 1000 : 0))
-kill -9 "${PIDS[c]}"
-wait "${PIDS[c]}" 2> /dev/null
+kill_programs c
 restart c
 AFTER_CRASH=$RESTART
 restart a

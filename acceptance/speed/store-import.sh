@@ -6,40 +6,14 @@
 # ones. Another is killed at once, and the third then loses its data and its store. Each is timed until it is ready and has the last
 # updates in its own state. For comparison, the same load runs in heaps of 3 GiB, with at most 2,000,000 accounts or HEAP_ACCOUNTS.
 . "$(dirname "$0")/../lib/lib.sh"
-declare -A PIDS=()
-trap 'stop "${!PIDS[@]}"; tidy_up' EXIT
+. "$ROOT/acceptance/lib/programs.sh"
 UPDATES=$(scaled 1000000 200000)
-
-stop() {
-  local name
-  for name in "$@"; do
-    kill -9 "${PIDS[$name]}"
-    wait "${PIDS[$name]}"
-    unset "PIDS[$name]"
-  done 2> /dev/null
-}
 
 examples_classpath
 compile_driver speed.StoreImport "$EXAMPLES_CLASSPATH"
 
 # start NAME TASK...
-start() {
-  : > "$STATE/$PLACE-$1.out"
-  java "-Xmx$HEAP" -XX:+ExitOnOutOfMemoryError ${CONCORDAT_NODE_OPTIONS:-} "${DRIVER[@]}" "$WORK/$PLACE" "$PEERS" "$PLACE" "$ACCOUNTS" "$@" \
-    >> "$STATE/$PLACE-$1.out" 2>> "$STATE/$PLACE-$1.log" &
-  PIDS[$1]=$!
-}
-
-all_run() { for pid in "${PIDS[@]}"; do kill -0 "$pid" 2> /dev/null || return 1; done; }
-
-# result NAME: waits for the line of its task
-result() {
-  local deadline=$((SECONDS + 3600))
-  until grep '^{' "$STATE/$PLACE-$1.out"; do
-    [ "$SECONDS" -lt "$deadline" ] && all_run || return 1
-    sleep 0.2
-  done
-}
+start() { start_program "$1" "$STATE/$PLACE-$1" "$HEAP" "$WORK/$PLACE" "$PEERS" "$PLACE" "$ACCOUNTS" "$@"; }
 
 # load PLACE HEAP ACCOUNTS: starts a new cluster, and sets LOAD and RATES
 load() {
@@ -69,17 +43,17 @@ catch_up() {
 
 await_quiet
 load store 256m "$(scaled 20000000 200000)"
-stop c
+kill_programs c
 catch_up c
 RESTART=$MILLIS
-stop b
+kill_programs b
 rm -r "$WORK/store/b/data" "$WORK/store/b-store" || exit 1
 catch_up b
 expect "all programs still run" all_run
 STORE=$(jq -c --argjson restart "$RESTART" --argjson emptied "$MILLIS" --argjson disk "$(du -sm "$WORK/store/a-store" | cut -f 1)" \
   --argjson resident "$(awk '/^VmHWM/ { printf "%d", $2 / 1024 }' "/proc/${PIDS[a]}/status")" \
   '. + {restartSeconds: ($restart / 1000), emptiedSeconds: ($emptied / 1000), diskMiB: $disk, peakResidentMiB: $resident}' <<< "$RATES")
-stop a b c
+kill_programs a b c
 
 load heap 3g "${HEAP_ACCOUNTS:-$((ACCOUNTS < 2000000 ? ACCOUNTS : 2000000))}"
 finish "{\"store\":$STORE,\"heap\":$RATES}"
