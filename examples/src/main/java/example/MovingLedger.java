@@ -10,6 +10,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMap;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.records.RecordCodec;
+import io.concordat.records.Since;
 
 /** Version 2 of a ledger whose version 1 kept its balances in the heap. Its commands move them to a store. */
 public final class MovingLedger extends TypedStateMachine<MovingLedger.Request, Long> {
@@ -19,6 +20,7 @@ public final class MovingLedger extends TypedStateMachine<MovingLedger.Request, 
     public record Add(String account, long amount) implements Request {}
 
     /** Moves some accounts, and replies how many are left. Submit it until that is 0. */
+    @Since("2")
     public record Move() implements Request {}
 
     public static final Codec.Pair<Request, Long> CODEC = RecordCodec.pair(Request.class, Long.class);
