@@ -77,9 +77,10 @@ public record Consequences(List<String> limits, List<String> warnings) {
         String advice = " Give it jvm.heap = " + mebibytes(demand.heap()) + " or more, or it will not start again.";
         memory.tooSmallFor(demand)
                 .forEach(node -> warnings.add("Node " + node + " reports too little heap for these limits." + advice));
-        // Learners often answer too late. Within the default heap, that would be a false alarm at most creations.
-        if (demand.heap() > Math.max(HEAP.byDefault, HeapDemand.of(present).heap())) {
-            memory.withUnknownHeap()
+        if (demand.heap() > HeapDemand.of(present).heap()) {
+            // Learners often answer too late. Within the default heap, that would be a false alarm at most creations.
+            memory.withUnknownHeap().stream()
+                    .filter(node -> present.roster().voter(node).isPresent() || demand.heap() > HEAP.byDefault)
                     .forEach(node -> warnings.add("Node " + node + " has not reported its heap." + advice));
         }
         if (memory.isIncomplete()

@@ -41,20 +41,30 @@ public record MemoryPlan(Settings settings, long heap) {
         String keys = Stream.concat(QUEUES.stream(), Stream.of(STATE))
                 .map(each -> each.key + " = " + mebibytes(each.in(agreed)))
                 .collect(Collectors.joining(", "));
-        String smaller = reducedDefaults(demand.groups(), heap).entrySet().stream()
-                .map(limit -> limit.getKey() + " = " + limit.getValue())
-                .collect(Collectors.joining(", "));
         throw new PlanRefused(
                 PlanRefused.Reason.HEAP_TOO_SMALL,
                 "the limits need " + mebibytes(demand.bytes()) + " of heap, and jvm.heap = " + mebibytes(heap) + " has "
                         + mebibytes(usable) + " for them: " + keys
                         + (demand.groups() > 1 ? ", for " + demand.groups() + " groups" : "")
                         + (GroupLimits.byGroup(agreed).isEmpty() ? "" : ", and " + GroupLimits.BY_GROUP),
-                "jvm.heap = " + mebibytes(demand.heap()) + " or more in node.toml, or as agreed settings "
-                        + (smaller.isEmpty() ? "the defaults of these limits" : smaller)
-                        + (CommandLimits.heapInTransit(agreed) > usable / 4
-                                ? ", with a lower " + CommandLimits.KEY
-                                : ""));
+                cures(demand, heap));
+    }
+
+    /** Only those that would be accepted: a heap has a maximum, and a group has a least limit. */
+    private static String cures(HeapDemand demand, long heap) {
+        SortedMap<String, String> reduced = reducedDefaults(demand.groups(), heap);
+        String limits = reduced.entrySet().stream()
+                .map(limit -> limit.getKey() + " = " + limit.getValue())
+                .collect(Collectors.joining(", "));
+        String lessDemand = new HeapDemand(Settings.of(reduced), demand.groups()).spare(heap) < 0
+                ? "fewer groups"
+                : "as agreed settings " + (limits.isEmpty() ? "the defaults of these limits" : limits);
+        boolean largeCommands = CommandLimits.heapInTransit(demand.agreed()) > HeapDemand.usable(heap) / 4;
+        return (demand.heap() > LARGEST_HEAP
+                        ? ""
+                        : "jvm.heap = " + mebibytes(demand.heap()) + " or more in node.toml, or ")
+                + lessDemand
+                + (largeCommands ? ", with a lower " + CommandLimits.KEY : "");
     }
 
     /**

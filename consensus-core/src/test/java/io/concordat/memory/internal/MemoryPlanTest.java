@@ -260,6 +260,31 @@ class MemoryPlanTest {
     }
 
     @Test
+    void anAbsentVoterIsNamedEvenIfTheLimitsStayWithinTheDefaultHeap() {
+        Settings small = MemoryPlan.ofNewCluster(Settings.NONE, 1, settings(HEAP.key, 256))
+                .settings();
+        Configuration first = cluster("raft", small).withMember(new ClusterMember(5, KEY, false, "", 0, 0, ""));
+        MemoryReport raised = report(512, GroupUse.NONE);
+        ClusterMemory memory = new ClusterMemory(first.roster(), Map.of(1, raised, 2, raised, 3, raised));
+
+        assertThat(Consequences.ofChange(first, created(first, 1, memory), memory)
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("Node 4 has not reported");
+    }
+
+    @Test
+    void aRefusalAdvisesOnlyWhatWouldBeAccepted() {
+        assertThatThrownBy(() -> MemoryPlan.of(new HeapDemand(settings(STATE.key, 1), 400), 512 * MIB))
+                .isInstanceOfSatisfying(PlanRefused.class, e -> assertThat(e.expected)
+                        .matches("jvm.heap = \\d+MiB or more in node.toml, or fewer groups"));
+        assertThatThrownBy(() -> MemoryPlan.ofNewCluster(settings(STATE.key, 30 << 10), 3, Settings.NONE))
+                .isInstanceOfSatisfying(
+                        PlanRefused.class, e -> assertThat(e.expected).doesNotContain("jvm.heap"));
+    }
+
+    @Test
     void twoReportsAndAnOldVoterAreTooFewForAPlanUnderPbft() {
         MemoryReport report = report(512, GroupUse.NONE);
         ClusterMemory memory = new ClusterMemory(
