@@ -38,6 +38,7 @@ class LargeStateTest {
     private final Map<Integer, Disk> disks = new TreeMap<>();
     private CrowdedCluster cluster;
     private ClientSession session;
+    private int group;
     private int executions;
     private int step = 1;
     private boolean deterministic = true;
@@ -91,6 +92,20 @@ class LargeStateTest {
         stopAll();
 
         assertThat(repeatedByAStart()).isGreaterThan(3 * (IMPORTED - 10));
+    }
+
+    /** Saving reads the whole state, however few commands have followed its snapshot. */
+    @Test
+    void aStopAllowsTimeForALargeStateThatOwesNoSnapshot() throws IOException {
+        group = 5; // the first one whose machine the cluster can slow down
+        fill("raft", Map.of());
+        cluster.await(session.submit(Bytes.utf8("throw"), CrowdedCluster.LONG));
+        cluster.pass(500);
+        cluster.slowMachine(group, 3_000);
+
+        stop(List.of(cluster.member(1)));
+
+        assertThat(cluster.member(1).disk.folder(group).list()).anyMatch(file -> file.startsWith("saved-"));
     }
 
     /** No quorum signs one state, so no checkpoint becomes stable. */
@@ -190,7 +205,7 @@ class LargeStateTest {
     }
 
     private void start(String protocol, Map<String, String> settings) {
-        cluster = new CrowdedCluster(protocol, 1, settings, new CrowdedCluster.Hosting() {
+        cluster = new CrowdedCluster(protocol, group + 1, settings, new CrowdedCluster.Hosting() {
             @Override
             public StateMachine machine(int node, int group, StateMachine usual) {
                 return new Tally(node);
@@ -203,7 +218,7 @@ class LargeStateTest {
             }
         });
         cluster.millisUntilReady();
-        session = cluster.await(cluster.client(0).openSession(Duration.ofHours(1), CrowdedCluster.LONG));
+        session = cluster.await(cluster.client(group).openSession(Duration.ofHours(1), CrowdedCluster.LONG));
     }
 
     private void fill(String protocol, Map<String, String> settings) {

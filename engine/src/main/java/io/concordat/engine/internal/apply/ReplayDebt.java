@@ -39,8 +39,8 @@ public final class ReplayDebt {
         return executedBytes;
     }
 
-    /** The size of the state if it is large and the snapshot at {@code markedIndex} leaves a debt; else 0. */
-    public long bytesToSave(long markedIndex) {
-        return owedAt > markedIndex ? largeBytes : 0;
+    /** The size of the state if it is large; else 0. */
+    public long largeBytes() {
+        return largeBytes;
     }
 }

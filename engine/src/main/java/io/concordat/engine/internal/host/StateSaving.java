@@ -33,12 +33,12 @@ public final class StateSaving {
         this.unfinished = new AtomicInteger(replicas.size() + 1);
     }
 
-    /** How long the step may take if it begins now. */
+    /** How long the step may take if it begins now. Saving reads a whole state, however little of it has changed. */
     public static long allowedNanos(HostedGroups groups) {
         return ReplaySettings.saveNanos(
                 groups.node().setup().settings(),
                 byUrgency(replicas(groups)).stream()
-                        .mapToLong(Replica::bytesToSave)
+                        .mapToLong(each -> each.applier.debt.largeBytes())
                         .sum());
     }
 
@@ -75,7 +75,7 @@ public final class StateSaving {
         return Stream.of(
                         replicas.stream().filter(each -> each.applier.machineHasFailed()),
                         replicas.stream().filter(each -> each.context.group().changes() != null),
-                        replicas.stream().filter(each -> each.bytesToSave() > 0))
+                        replicas.stream().filter(Replica::owesLongReplay))
                 .flatMap(some -> some)
                 .distinct()
                 .filter(each -> each.applier.replay.trustsState() && !each.applier.blocking.executionBlocked())

@@ -397,9 +397,9 @@ public final class Replica extends ReplicaLoop {
         applier.leave(keepsState, then);
     }
 
-    /** The size of a large state that a stop should save to shorten the next start; else 0. */
-    public long bytesToSave() {
-        return applier.debt.bytesToSave(snapshots.snapshotIndex());
+    /** Whether the state is large and owes a snapshot, so that a stop should save it to shorten the next start. */
+    public boolean owesLongReplay() {
+        return applier.debt.largeBytes() > 0 && applier.debt.owedAt() > snapshots.snapshotIndex();
     }
 
     /** See {@link Applier#save}. */
