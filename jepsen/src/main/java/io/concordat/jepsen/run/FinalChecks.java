@@ -1,5 +1,6 @@
 package io.concordat.jepsen.run;
 
+import io.concordat.api.Condition;
 import io.concordat.bytes.Bytes;
 import io.concordat.jepsen.cluster.TestedCluster;
 import io.concordat.jepsen.workload.ClusterWorkload;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +25,7 @@ final class FinalChecks {
     private static final Duration LIMIT = Duration.ofMinutes(4);
     private static final Duration STATUS_WAIT = Duration.ofSeconds(1);
     private static final long RETRY_MILLIS = 200;
+    private static final String NOT_READ = "not everything could be read back";
 
     private final TestedCluster cluster;
     private final ClusterWorkload workload;
@@ -39,13 +42,10 @@ final class FinalChecks {
      * What was found.
      *
      * @param failure why the phase did not finish; empty when it did
-     * @param hashes of every node's state at {@code index}
+     * @param hashes of every node's state at one index
+     * @param difference how the states differ, from each other or from earlier ones; empty if none was found
      */
-    record Findings(String failure, long index, Map<Integer, String> hashes) {
-        boolean statesDiffer() {
-            return hashes.values().stream().distinct().count() > 1;
-        }
-    }
+    record Findings(String failure, Map<Integer, String> hashes, String difference) {}
 
     Findings run() throws InterruptedException {
         cluster.network().heal();
@@ -61,28 +61,60 @@ final class FinalChecks {
             return unfinished("a node does not start again: " + e.getMessage());
         }
         long deadline = System.nanoTime() + LIMIT.toNanos();
-        if (!readBack(deadline)) {
-            return unfinished("not everything could be read back within " + LIMIT.toSeconds() + " s of healing");
+        while (!readBack()) {
+            Optional<Findings> refusal = refusal();
+            if (refusal.isPresent()) {
+                return refusal.get();
+            }
+            if (System.nanoTime() - deadline >= 0) {
+                return unfinished(NOT_READ + " within " + LIMIT.toSeconds() + " s of healing");
+            }
         }
         return compareStates(System.nanoTime() + LIMIT.toNanos());
     }
 
     private static Findings unfinished(String failure) {
-        return new Findings(failure, 0, Map.of());
+        return new Findings(failure, Map.of(), "");
     }
 
-    private boolean readBack(long deadline) throws InterruptedException {
-        while (System.nanoTime() - deadline < 0) {
-            try (ClusterConnection connection = cluster.connect(0)) {
-                if (workload.open(connection).readBack(recorder)) {
-                    return true;
-                }
-            } catch (CompletionException e) {
-                // No leader yet.
-                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-            }
+    private boolean readBack() throws InterruptedException {
+        try (ClusterConnection connection = cluster.connect(0)) {
+            return workload.open(connection).readBack(recorder);
+        } catch (CompletionException e) {
+            // No leader yet.
+            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            return false;
         }
-        return false;
+    }
+
+    /**
+     * Why waiting will not help. Members whose log gives other results after a restart serve nothing, and a lone one
+     * stops, so the history does not show what is wrong with their state machine.
+     */
+    private Optional<Findings> refusal() throws InterruptedException {
+        List<Integer> members = cluster.processes().members();
+        List<String> differing = cluster.status().values().stream()
+                .filter(status -> status.containsConditions(Condition.STATES_DIFFER))
+                .map(status -> "node " + status.getNode() + ": " + status.getConditionsOrThrow(Condition.STATES_DIFFER))
+                .toList();
+        if (2 * differing.size() >= members.size()) {
+            return Optional.of(new Findings(NOT_READ, Map.of(), "the nodes' states differ; " + differing.get(0)));
+        }
+        List<Integer> stopped = members.stream()
+                .filter(node -> cluster.processes().process(node).isEmpty())
+                .toList();
+        return 2 * stopped.size() >= members.size()
+                ? Optional.of(unfinished(NOT_READ + ", because node " + stopped.get(0)
+                        + " has stopped without a fault: " + lastLines(stopped.get(0))))
+                : Optional.empty();
+    }
+
+    private String lastLines(int node) {
+        try {
+            return cluster.processes().lastLines(node);
+        } catch (IOException e) {
+            return "its log cannot be read (" + e.getMessage() + ")";
+        }
     }
 
     /** Expiring sessions and leases still extend the log now and then, so it may take several attempts. */
@@ -102,7 +134,9 @@ final class FinalChecks {
                 }
             });
             if (hashes.size() == members.size()) {
-                return new Findings("", index, hashes);
+                boolean differ = hashes.values().stream().distinct().count() > 1;
+                return new Findings(
+                        "", hashes, differ ? "the nodes' states differ at index " + index + ": " + hashes : "");
             }
             TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         }

@@ -270,8 +270,8 @@ public final class TestRun {
         List<String> found = new ArrayList<>();
         explanation.ifPresent(why -> found.add("the history is not linearizable: " + why.summary()));
         workload.violation().ifPresent(found::add);
-        if (end.statesDiffer()) {
-            found.add("the nodes' states differ at index " + end.index() + ": " + end.hashes());
+        if (!end.difference().isEmpty()) {
+            found.add(end.difference());
         }
         return found;
     }

@@ -88,12 +88,24 @@ class BrokenOnesTest {
 
     @Test
     void stateThatNoSnapshotHoldsIsFoundOut() {
-        String classPath = StandIns.classPath(BrokenCounters.OutsideTheState.class, scratch);
-        refuted(ONE.withClassPath(classPath)
+        refuted(withStateThatNoSnapshotHolds(THREE));
+    }
+
+    /** It serves wrong results only if its snapshot is newer than the last state that it has recorded as confirmed. */
+    @Test
+    void aLoneNodeThatStopsOverItsReplayIsQuoted() {
+        RunResult result = withStateThatNoSnapshotHolds(ONE);
+        assertThat(result.validity()).isNotEqualTo(Validity.VALID);
+        assertThat(result.reasons())
+                .anyMatch(why -> why.contains("not linearizable") || why.contains("gives another state"));
+    }
+
+    private RunResult withStateThatNoSnapshotHolds(ClusterUnderTest cluster) {
+        return cluster.withClassPath(StandIns.classPath(BrokenCounters.OutsideTheState.class, scratch))
                 .with("snapshot.every-commands", "20")
                 .under("kill:all")
                 .lasting(Duration.ofSeconds(20))
-                .run(ClusterWorkloads.named("counter")));
+                .run(ClusterWorkloads.named("counter"));
     }
 
     @Test
