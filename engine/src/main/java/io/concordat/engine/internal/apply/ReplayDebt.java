@@ -34,6 +34,11 @@ public final class ReplayDebt {
         return owedAt;
     }
 
+    /** Whether the snapshot at {@code markedIndex} leaves a debt. */
+    public boolean remainsAfter(long markedIndex) {
+        return owedAt > markedIndex;
+    }
+
     /** The size of the entries that this replica has executed. */
     public long executedBytes() {
         return executedBytes;

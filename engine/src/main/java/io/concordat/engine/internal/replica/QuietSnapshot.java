@@ -41,7 +41,7 @@ final class QuietSnapshot {
 
     /** Whether {@link #round} has work, even if the group sleeps. */
     boolean owed() {
-        return applier.debt.owedAt() > snapshots.snapshotIndex();
+        return applier.debt.remainsAfter(snapshots.snapshotIndex());
     }
 
     /** Once a second. */

@@ -399,7 +399,7 @@ public final class Replica extends ReplicaLoop {
 
     /** Whether the state is large and owes a snapshot, so that a stop should save it to shorten the next start. */
     public boolean owesLongReplay() {
-        return applier.debt.largeBytes() > 0 && applier.debt.owedAt() > snapshots.snapshotIndex();
+        return applier.debt.largeBytes() > 0 && applier.debt.remainsAfter(snapshots.snapshotIndex());
     }
 
     /** See {@link Applier#save}. */
