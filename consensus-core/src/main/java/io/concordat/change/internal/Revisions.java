@@ -10,7 +10,7 @@ public final class Revisions {
     public static final int OLDEST = 2;
 
     /** New clusters begin with it, and {@code upgrade} leads to it. */
-    public static final int NEWEST = 7;
+    public static final int NEWEST = 8;
 
     private Revisions() {}
 }
