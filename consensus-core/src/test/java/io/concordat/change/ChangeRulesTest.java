@@ -68,6 +68,13 @@ class ChangeRulesTest {
     }
 
     @Test
+    void theBoundOnUnexecutedCommandsNeedsAnUpgrade() {
+        Configuration bounded = three.next().withSetting("log.unexecuted-commands", "1000");
+        assertThat(ChangeRules.violation(three, bounded.withRevision(7))).contains("needs engine revision 8");
+        assertThat(ChangeRules.violation(three, bounded.withRevision(8))).isNull();
+    }
+
+    @Test
     void aClusterStaysAbleToRunAndToChange() {
         assertThat(ChangeRules.violation(three, three.next().withProtocol("pbft")))
                 .contains("at least 4 voters");

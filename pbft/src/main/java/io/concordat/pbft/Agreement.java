@@ -232,7 +232,7 @@ final class Agreement {
             if (measured && (!follows(index) || core.time.isEarly(nanos, core.now()))) {
                 return;
             }
-            if (measured && !hasRoomFor(index)) {
+            if (measured && !(hasRoomFor(index) && execution.keepsBound(first.batch()))) {
                 return;
             }
             if (measured && !core.charges.admit(first)) {

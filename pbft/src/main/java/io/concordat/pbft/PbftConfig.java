@@ -4,6 +4,7 @@ import io.concordat.batch.Batch;
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.LocalOverrides;
 import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.UnexecutedCommands;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
@@ -25,6 +26,7 @@ import io.concordat.protocol.ProtocolStart;
  * @param checkpointEvery slots between checkpoints
  * @param window slots above the stable checkpoint that may be agreed on
  * @param open proposals of a primary that may be in flight
+ * @param unexecutedCommands see {@link UnexecutedCommands}
  * @param roundBytes the most that a backup watches at once, see {@link PendingRequests}
  * @param readBytes bytes of log that are read at once for the state machine
  * @param trailingBytes log kept before the newest snapshot, for replicas that lag behind
@@ -40,6 +42,7 @@ record PbftConfig(
         int checkpointEvery,
         int window,
         int open,
+        int unexecutedCommands,
         int roundBytes,
         int readBytes,
         long trailingBytes) {
@@ -79,6 +82,7 @@ record PbftConfig(
                 every,
                 2 * every,
                 OPEN,
+                UnexecutedCommands.bound(settings, limits),
                 Math.max(limits.batchBytes() / 2, limits.bundleBytes()),
                 (int) Math.min(2L * limits.batchBytes() + (64 << 10), 1 << 30),
                 settings.bytes("snapshot.trailing-log", "256MiB"));

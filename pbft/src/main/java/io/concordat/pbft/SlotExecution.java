@@ -3,8 +3,11 @@ package io.concordat.pbft;
 import io.concordat.batch.Batch;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
+import io.concordat.batch.internal.Work;
 import io.concordat.bytes.Hash;
+import io.concordat.change.internal.UnexecutedCommands;
 import io.concordat.pbft.Certificates.CommitCertificate;
+import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.SlotWindow.Slot;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogWrite.LogTail;
@@ -34,10 +37,10 @@ final class SlotExecution {
     private final SortedMap<Long, Hash> chains = new TreeMap<>();
     private final Deque<Written> written = new ArrayDeque<>();
     private final Deque<Ready> ready = new ArrayDeque<>();
-    /** The heap of appended batches that the state machine has not executed, by slot. */
-    private final TreeMap<Long, Long> backlog = new TreeMap<>();
+    /** The commands and the heap of appended batches that the state machine has not executed, by slot. */
+    private final TreeMap<Long, Work> backlog = new TreeMap<>();
 
-    private long backlogBytes;
+    private Work backlogSum = Work.NONE;
     private long done;
     private LogTail tail;
     private long replayTo;
@@ -139,8 +142,9 @@ final class SlotExecution {
         }
         appended += entry.size();
         batches.logged(batch, certificate.digest());
-        backlog.put(batch.index(), batch.heapBytes());
-        backlogBytes += batch.heapBytes();
+        Work work = new Work(commandsOf(batch), batch.heapBytes());
+        backlog.put(batch.index(), work);
+        backlogSum = backlogSum.plus(work);
         written.addLast(new Written(seq, entry.index()));
         ready.addLast(new Ready(entry, Math.max(restartedBy, slot == null ? 0 : slot.durableAfter(certificate))));
         note(tail.index(), hash);
@@ -174,7 +178,7 @@ final class SlotExecution {
         written.clear();
         ready.clear();
         backlog.clear();
-        backlogBytes = 0;
+        backlogSum = Work.NONE;
         replaying = false;
         replayToken += 2;
         replayTo = position.index();
@@ -225,13 +229,45 @@ final class SlotExecution {
         core.decided.applied(index);
         core.decided.trim(core.cacheBytes);
         while (!backlog.isEmpty() && backlog.firstKey() <= applied) {
-            backlogBytes -= backlog.pollFirstEntry().getValue();
+            backlogSum = backlogSum.minus(backlog.pollFirstEntry().getValue());
         }
     }
 
     /** Whether so much waits for the state machine that this replica takes no further batch. */
     boolean congested() {
-        return backlogBytes > Math.max(core.limits.pendingBytes(), 4L * core.limits.batchBytes());
+        return backlogSum.bytes() > Math.max(core.limits.pendingBytes(), 4L * core.limits.batchBytes());
+    }
+
+    /**
+     * Whether a vote for {@code next} keeps the agreed bound on {@link UnexecutedCommands}. It does if it can add
+     * nothing to the log: the batch has no commands, or the others have decided it.
+     */
+    boolean keepsBound(Batch next) {
+        int bound = core.config.unexecutedCommands();
+        if (bound == UnexecutedCommands.UNBOUNDED
+                || commandsOf(next) == 0
+                || core.slots.at(next.index()).decided() != null) {
+            return true;
+        }
+        long commands = backlogSum.commands() + commandsOf(next);
+        for (long index = executed() + 1; index < next.index(); index++) {
+            Batch earlier = acceptedAt(index);
+            if (earlier == null) {
+                return false; // it is still being fetched, and may hold any number
+            }
+            commands += commandsOf(earlier);
+        }
+        return commands <= bound;
+    }
+
+    private @Nullable Batch acceptedAt(long index) {
+        Slot slot = core.slots.find(index);
+        Statement proposal = slot == null ? null : slot.proposalOf(core.view.number());
+        return slot == null || proposal == null ? null : slot.body(proposal.digest());
+    }
+
+    private static long commandsOf(Batch batch) {
+        return Work.of(batch.bundles()).commands();
     }
 
     /** After a restart, reads the log from the last executed entry on, in pieces. */

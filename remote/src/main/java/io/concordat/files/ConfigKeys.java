@@ -16,6 +16,7 @@ import io.concordat.change.internal.LocalOverrides;
 import io.concordat.change.internal.ReplaySettings;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.UnexecutedCommands;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
@@ -130,6 +131,11 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, FLAG, Rotation.REPLACE_SLOW, "")
                     .means("Whether a primary is replaced when it stays far slower than the other members. By"
                             + " default, it is."),
+            ConfigKey.of(CLUSTER, NUMBER, UnexecutedCommands.KEY, "", "62 to 1073741824")
+                    .means("The most commands that a group may have ordered and not yet executed, so that no primary"
+                            + " or client can fill its log. It must be at least limits.bundle-commands. Two seconds"
+                            + " of the slowest command are recommended with rotation or several administrators. By"
+                            + " default, there is no bound."),
             ConfigKey.of(CLUSTER, NUMBER, "pbft.checkpoint-interval", "64", "8 to 1024")
                     .means("The number of slots between two checkpoints. At most twice as many slots are under"
                             + " agreement at one time."),
@@ -455,6 +461,10 @@ public final class ConfigKeys {
         }
         Limits limits = USUAL.with(others);
         refuse(CommandLimits.violation(limits));
+        String belowBundle = UnexecutedCommands.violation(settings, limits);
+        if (belowBundle != null) {
+            throw ConfigRefused.usage(belowBundle, "the same value for both, in one command");
+        }
         try {
             GroupLimits.byGroup(settings);
             LeaderPriorities.written(settings);

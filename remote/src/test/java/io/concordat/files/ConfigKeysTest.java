@@ -80,6 +80,21 @@ class ConfigKeysTest {
     }
 
     @Test
+    void theBoundOnUnexecutedCommandsHasRoomForOneBundle() {
+        String bound = "log.unexecuted-commands";
+        String bundle = "limits.bundle-commands";
+        assertThatThrownBy(() -> ConfigKeys.changed(Settings.NONE, Map.of(bound, "100")))
+                .isInstanceOfSatisfying(
+                        ConfigRefused.class, e -> assertThat(e.expected()).contains("same value"))
+                .hasMessageContainingAll(bound, bundle);
+
+        Settings both = ConfigKeys.changed(Settings.NONE, Map.of(bound, "100", bundle, "100"));
+
+        assertThatThrownBy(() -> ConfigKeys.changed(both, Map.of(bundle, "101")))
+                .hasMessageContainingAll(bound, bundle);
+    }
+
+    @Test
     void aValueOutOfItsBoundsIsRefusedWithThem() {
         ConfigKey threads = ConfigKeys.named("net.io-threads");
         threads.check("64");

@@ -25,6 +25,13 @@ public final class ChangeRules {
     /** Connections and signed bundles outlive an epoch. */
     private static final List<String> FIXED_FLAGS = List.of("tls", "signatures");
 
+    /** The engine revision that a setting needs, because earlier releases do not know its key. */
+    private static final List<Map.Entry<String, Integer>> NEWER_SETTINGS = List.of(
+            Map.entry(Rotation.KEY, Rotation.SINCE_REVISION),
+            Map.entry(Rotation.EXEMPT, Rotation.OTHERS_SINCE_REVISION),
+            Map.entry(Rotation.REPLACE_SLOW, Rotation.OTHERS_SINCE_REVISION),
+            Map.entry(UnexecutedCommands.KEY, UnexecutedCommands.REVISION));
+
     private ChangeRules() {}
 
     /** Every member checks this before it signs {@link Ready}. */
@@ -53,13 +60,24 @@ public final class ChangeRules {
             }
         }
         String reason = ofProtocol(present.roster(), next);
-        reason = reason == null ? Rotation.violation(next) : reason;
+        reason = reason == null ? ofNewerSettings(next) : reason;
         reason = reason == null ? ApprovalRules.violation(next) : reason;
         reason = reason == null ? ofMembers(present, next) : reason;
         reason = reason == null ? ClientRights.violation(present, next) : reason;
         reason = reason == null ? LeaderPriorities.violation(present, next) : reason;
         reason = reason == null ? GroupRules.violation(present, next) : reason;
         return reason == null ? ofEpochs(present, next) : reason;
+    }
+
+    private static @Nullable String ofNewerSettings(Configuration next) {
+        for (Map.Entry<String, Integer> setting : NEWER_SETTINGS) {
+            if (!next.settings().text(setting.getKey(), "").isEmpty() && next.revision() < setting.getValue()) {
+                return Advice.with(
+                        setting.getKey() + " needs engine revision " + setting.getValue(),
+                        "Run `concordat upgrade` first.");
+            }
+        }
+        return null;
     }
 
     /** It is always safe to let every group hand over. */

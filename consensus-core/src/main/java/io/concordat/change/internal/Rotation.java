@@ -1,12 +1,8 @@
 package io.concordat.change.internal;
 
-import io.concordat.change.Configuration;
 import io.concordat.config.Settings;
-import io.concordat.error.internal.Advice;
-import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The agreed settings by which a PBFT primary makes way although it has not failed. */
 public final class Rotation {
@@ -17,8 +13,8 @@ public final class Rotation {
     /** How the reason for a view change ends if the change was planned. */
     public static final String HAD_ITS_TURN = "has had its turn";
 
-    private static final int SINCE_REVISION = 5;
-    private static final int OTHERS_SINCE_REVISION = 7;
+    static final int SINCE_REVISION = 5;
+    static final int OTHERS_SINCE_REVISION = 7;
 
     private Rotation() {}
 
@@ -45,17 +41,6 @@ public final class Rotation {
     public static boolean replacesSlow(Settings epoch) {
         return EpochSettings.decode(epoch).revision() >= OTHERS_SINCE_REVISION
                 && (!isSet(epoch, REPLACE_SLOW) || epoch.flag(REPLACE_SLOW, true));
-    }
-
-    /** Earlier releases do not know the keys. */
-    static @Nullable String violation(Configuration next) {
-        for (String key : List.of(KEY, EXEMPT, REPLACE_SLOW)) {
-            int since = key.equals(KEY) ? SINCE_REVISION : OTHERS_SINCE_REVISION;
-            if (isSet(next.settings(), key) && next.revision() < since) {
-                return Advice.with(key + " needs engine revision " + since, "Run `concordat upgrade` first.");
-            }
-        }
-        return null;
     }
 
     private static boolean isSet(Settings settings, String key) {

@@ -5,6 +5,7 @@ import io.concordat.batch.LogEntry;
 import io.concordat.batch.internal.AdmittedForward;
 import io.concordat.batch.internal.RequestWatcher;
 import io.concordat.batch.internal.Work;
+import io.concordat.change.internal.UnexecutedCommands;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
@@ -78,6 +79,7 @@ public final class Batcher {
                 ? new SharedCustody(replica, protocol, pending, queue, deadlines)
                 : new LeaderCustody(replica, pending, queue, deadlines);
         this.batchBytes = context.limits().batchBytes();
+        window.keepTo(UnexecutedCommands.bound(context.setup().settings(), context.limits()));
     }
 
     private boolean leads() {
@@ -192,7 +194,9 @@ public final class Batcher {
         Work taken = Work.NONE;
         Work most = window.fullBatch(batchBytes);
         Entry entry = queue.peek(taken);
-        while (entry != null && (batch.isEmpty() || taken.plus(entry.work()).fits(most))) {
+        while (entry != null
+                && window.fits(taken.plus(entry.work()))
+                && (batch.isEmpty() || taken.plus(entry.work()).fits(most))) {
             queue.take();
             if (entry.need == Need.SLOT) {
                 forwards.proposed(entry);

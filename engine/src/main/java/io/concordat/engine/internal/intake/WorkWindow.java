@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.intake;
 
 import io.concordat.batch.internal.Work;
+import io.concordat.change.internal.UnexecutedCommands;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -9,7 +10,8 @@ import java.util.Deque;
  * refused nor overtaken, so a leader proposes only what keeps the bottleneck busy. The rest waits in the {@link
  * FairQueue}, and beyond the {@link #capacity} in the clients. Pure.
  *
- * <p><b>Commands</b> are limited by the state machine, which is timed while it has batches to execute.
+ * <p><b>Commands</b> are limited by the state machine, which is timed while it has batches to execute. A cluster
+ * may also agree on a bound for their number: see {@link UnexecutedCommands}.
  *
  * <p><b>Bytes</b> are limited by the links and disks of the fastest quorum. Their rate shows only while they are full,
  * because a decision otherwise takes a round trip, whatever its size. So the limit applies only while the group is
@@ -35,11 +37,15 @@ final class WorkWindow {
     /** An execution of this length replaces the estimate. Shorter ones count in proportion, or a quarter at least. */
     private static final double CONCLUSIVE_NANOS = 100_000_000;
 
+    /** One agreement orders the bound at most. Clients send for so many, however fast the state machine is. */
+    private static final long AGREEMENTS_UNDER_WAY = 4;
+
     private final Stage undecided = new Stage();
     private final Stage unexecuted = new Stage();
     private final Stage recent = new Stage();
     private final Stage executed = new Stage();
 
+    private int bound = UnexecutedCommands.UNBOUNDED;
     private double commandNanos = FIRST_COMMAND_NANOS;
     private boolean measured;
     private long executingSince;
@@ -80,6 +86,10 @@ final class WorkWindow {
             sum = sum.minus(oldest);
             return oldest;
         }
+    }
+
+    void keepTo(int unexecutedCommands) {
+        bound = unexecutedCommands;
     }
 
     void proposed(long now, long index, Work work) {
@@ -155,13 +165,17 @@ final class WorkWindow {
 
     /** Whether another batch may be proposed. Its first bundle may exceed the window. */
     boolean hasRoom() {
-        return undecided.sum.commands() + unexecuted.sum.commands() < commandsInLog()
-                && undecided.sum.bytes() < bytesInLog();
+        return commandsOrdered() < commandsInLog() && undecided.sum.bytes() < bytesInLog();
+    }
+
+    /** Whether the log stays within the agreed bound with {@code more}. Not even a first bundle may exceed that. */
+    boolean fits(Work more) {
+        return commandsOrdered() + more.commands() <= bound;
     }
 
     /** Whether the log, with {@code more}, has at least half the commands that it should hold. */
     boolean keepsMachineBusy(Work more) {
-        return undecided.sum.commands() + unexecuted.sum.commands() + more.commands() >= commandsInLog() / 2;
+        return commandsOrdered() + more.commands() >= commandsInLog() / 2;
     }
 
     boolean exceedsLog(Work work) {
@@ -177,7 +191,8 @@ final class WorkWindow {
     long capacity(Work pending) {
         Work seen = recent.sum.plus(pending);
         double carried = (double) bytesInLog() * Math.max(1, seen.commands()) / Math.max(1, seen.bytes());
-        return Math.min(commandsIn(COMMANDS_HORIZON_NANOS), Math.max(LEAST_COMMANDS, (long) carried));
+        long commands = Math.min(commandsIn(COMMANDS_HORIZON_NANOS), AGREEMENTS_UNDER_WAY * bound);
+        return Math.min(commands, Math.max(LEAST_COMMANDS, (long) carried));
     }
 
     long commandNanos() {
@@ -189,9 +204,13 @@ final class WorkWindow {
         return queuedNanos;
     }
 
+    private long commandsOrdered() {
+        return undecided.sum.commands() + unexecuted.sum.commands();
+    }
+
     private long commandsInLog() {
         long lastDecision = fastestNanos + queuedNanos;
-        return commandsIn(COMMANDS_HORIZON_NANOS / 2 + Math.min(COMMANDS_HORIZON_NANOS, lastDecision));
+        return Math.min(bound, commandsIn(COMMANDS_HORIZON_NANOS / 2 + Math.min(COMMANDS_HORIZON_NANOS, lastDecision)));
     }
 
     private long commandsIn(long nanos) {

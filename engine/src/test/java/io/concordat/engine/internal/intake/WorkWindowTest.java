@@ -27,6 +27,19 @@ class WorkWindowTest {
     }
 
     @Test
+    void theAgreedBoundHoldsHoweverFastTheStateMachineSeems() {
+        window.keepTo(1_000);
+        execute(100_000, 100);
+        window.decided(now, ++index, new Work(500, 0));
+        window.proposed(now, ++index, new Work(400, 0));
+
+        assertThat(window.fits(new Work(100, 0))).isTrue();
+        assertThat(window.fits(new Work(101, 0))).isFalse();
+        assertThat(window.fullBatch(MIB).commands()).isEqualTo(500);
+        assertThat(window.capacity(Work.NONE)).isEqualTo(4_000);
+    }
+
+    @Test
     void idleTimeDoesNotCountAndOneLongBatchShowsASlowdown() {
         execute(1_000, 1);
         now += 60_000 * MILLI;

@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.plan;
 
 import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.UnexecutedCommands;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;
@@ -33,6 +34,7 @@ public final class SeededSettings {
 
     private static final long PRIORITIES_SEED = 0x7072696FL;
     private static final long ROTATION_SEED = 0x7475726EL;
+    private static final long BOUND_SEED = 0x626F756EL;
 
     /** A change must fit into a bundle. */
     private static final int CHANGE_BYTES = 4 << 10;
@@ -104,6 +106,15 @@ public final class SeededSettings {
         }
         if (plan.varied && plan.load == null && new SeededRandom(seed ^ ROTATION_SEED).chance(0.2)) {
             values.putIfAbsent(Rotation.KEY, "2s");
+        }
+        return Settings.of(values);
+    }
+
+    /** {@code drawn}, in some seeds with the lowest bound on unexecuted commands that {@code limits} allow. */
+    public static Settings withBound(Settings drawn, SimulationPlan plan, Limits limits, long seed) {
+        TreeMap<String, String> values = new TreeMap<>(drawn.values());
+        if (plan.varied && new SeededRandom(seed ^ BOUND_SEED).chance(0.3)) {
+            values.putIfAbsent(UnexecutedCommands.KEY, Integer.toString(limits.bundleCommands()));
         }
         return Settings.of(values);
     }
