@@ -36,9 +36,7 @@ final class SkipWarning implements Codec.Skips {
     public void skipped(Class<?> owner, String component, boolean blank) {
         long times = blank ? 0 : counts.get(owner).incrementAndGet();
         if (Long.bitCount(times) == 1) {
-            // A client has chosen the name.
-            String name = component.substring(0, Math.min(LONGEST_NAME, component.length()));
-            LOG.warn(message, owner.getName(), name.replaceAll("[\\p{C}\\p{Z}]", " "), times);
+            LOG.warn(message, owner.getName(), Logs.oneLine(component, LONGEST_NAME), times);
         }
     }
 }

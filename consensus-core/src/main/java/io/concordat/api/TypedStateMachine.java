@@ -3,8 +3,10 @@ package io.concordat.api;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.runtime.internal.DecodeFailures;
 import io.concordat.runtime.internal.ListenedCommand;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +88,8 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
             skipped[0] = true;
             SkipWarning.REQUEST.skipped(owner, component, blank);
         };
-        return serve(command.bytes(), skips, request -> {
+        Consumer<String> undecodable = reason -> DecodeFailures.report(command, reason);
+        return serve(command.bytes(), skips, undecodable, request -> {
             if (skipped[0] && command instanceof ListenedCommand listened) {
                 listened.executedAs(() -> codecs().requests().encode(request));
             }
@@ -96,15 +99,16 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
 
     @Override
     public final Bytes query(Query query) {
-        return serve(query.bytes(), SkipWarning.REQUEST, request -> answer(request, query));
+        return serve(query.bytes(), SkipWarning.REQUEST, reason -> {}, request -> answer(request, query));
     }
 
-    private Bytes serve(Bytes bytes, Codec.Skips skips, Function<Q, R> machine) {
+    private Bytes serve(Bytes bytes, Codec.Skips skips, Consumer<String> undecodable, Function<Q, R> machine) {
         Q request;
         try {
             request = codecs().requests().decodeReportingSkips(bytes, skips);
         } catch (MalformedException e) {
-            return malformed(e);
+            undecodable.accept(String.valueOf(e.getMessage()));
+            return new ByteWriter(1).u8(MALFORMED).toBytes();
         }
         try {
             return reply(machine.apply(request));
@@ -129,10 +133,5 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
     private Bytes reply(R reply) {
         Bytes bytes = codecs().replies().encode(reply);
         return new ByteWriter(1 + bytes.length()).u8(REPLY).raw(bytes).toBytes();
-    }
-
-    /** The reply leaves out the reason: its text may differ between versions of a library. */
-    private static Bytes malformed(MalformedException unused) {
-        return new ByteWriter(1).u8(MALFORMED).toBytes();
     }
 }

@@ -6,20 +6,30 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
+import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.DurableStore;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Node;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
+import io.concordat.api.StateMap;
+import io.concordat.api.TypedStateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
 import io.concordat.error.StartRefused;
+import io.concordat.services.Services;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group of one whose code changes without a new version. */
 @Tag("slow")
@@ -66,6 +76,73 @@ class BugFixTest {
                 .isEqualTo("bb");
         assertThatThrownBy(() -> appendOnce(appending("c", "0s").set("replay.accept", consent)))
                 .isInstanceOf(StartRefused.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRefusalNamesTheCommandsThatCannotBeDecodedAndThePreviousCodeHasLostNothing(boolean asService)
+            throws Exception {
+        Bytes command = Bytes.concat(asService ? Services.prefix("count") : Bytes.EMPTY, Bytes.utf8("Stock"));
+        Function<String, NodeBuilder> knowing = name -> Concordat.node(home)
+                .raft("one=127.0.0.1:1")
+                .set("replay.save-timeout", "0s")
+                .set("client.timeout", "60s")
+                .host(
+                        "g",
+                        () -> asService
+                                ? new Services(new TreeMap<>(Map.of("count", new Count(name))))
+                                : new Count(name));
+        try (Node node = knowing.apply("Stock").start()) {
+            node.group("g").submit(command).join().orThrow();
+        }
+
+        assertThatThrownBy(knowing.apply("Restock")::start)
+                .hasMessageContainingAll("cannot decode 1 of", "unknown command Stock", "would be lost")
+                .hasMessageMatching("(?s).*previous code.*copy its directory.*replay.accept.*");
+
+        try (Node node = knowing.apply("Stock").start()) {
+            assertThat(node.group("g").submit(command).join().orThrow().toUtf8())
+                    .endsWith("++");
+        }
+    }
+
+    private record OnlyCommand(String name) implements Codec<String> {
+        @Override
+        public Bytes encode(String command) {
+            return Bytes.utf8(command);
+        }
+
+        @Override
+        public String decode(Bytes bytes) throws MalformedException {
+            if (!bytes.toUtf8().equals(name)) {
+                throw new MalformedException("unknown command\n" + bytes.toUtf8());
+            }
+            return name;
+        }
+    }
+
+    private static final class Count extends TypedStateMachine<String, String> {
+        private StateMap<String> counts;
+
+        Count(String command) {
+            super(new Codec.Pair<>(new OnlyCommand(command), Codec.UTF8));
+        }
+
+        @Override
+        public void open(KeyedState state) {
+            counts = new StateMap<>(state, "counts", Codec.UTF8);
+        }
+
+        @Override
+        protected String execute(String command, Command context) {
+            counts.put(command, counts.getOrDefault(command, "") + "+");
+            return counts.get(command);
+        }
+
+        @Override
+        protected String answer(String query, Query context) {
+            return counts.getOrDefault(query, "");
+        }
     }
 
     /** The state at the change is still being written when the member stops. */

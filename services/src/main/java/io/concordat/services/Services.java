@@ -12,6 +12,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochMembers;
+import io.concordat.runtime.internal.DecodeFailures;
 import io.concordat.runtime.internal.WatchedState;
 import io.concordat.services.internal.UnknownService;
 import io.concordat.services.internal.legacy.FirstRevisionWording;
@@ -328,7 +329,8 @@ public final class Services implements StateMachine {
     }
 
     /** A command or an expiry as a mounted service sees it: with its own bytes, and events that begin with its name. */
-    private record MountedCommand(Expiry at, Bytes prefix, Bytes bytes) implements Command, EpochMembers {
+    private record MountedCommand(Expiry at, Bytes prefix, Bytes bytes)
+            implements Command, EpochMembers, DecodeFailures {
         private Command command() {
             return (Command) at;
         }
@@ -361,6 +363,11 @@ public final class Services implements StateMachine {
         @Override
         public boolean isMemberKey(Bytes key) {
             return EpochMembers.of(at).isMemberKey(key);
+        }
+
+        @Override
+        public void undecodable(String reason) {
+            DecodeFailures.report(at, reason);
         }
 
         @Override

@@ -234,6 +234,13 @@ public final class StatusCommand extends ClientCommand {
         if (!status.getLastViewChange().isEmpty()) {
             row.put("lastViewChange", status.getLastViewChange());
         }
+        if (status.getFailedCalls() != 0) {
+            row.put("failedCalls", status.getFailedCalls());
+            row.put("lastFailedCall", status.getLastFailedCall());
+        }
+        if (status.getTimersOverdueMillis() != 0) {
+            row.put("timersOverdueMillis", status.getTimersOverdueMillis());
+        }
         if (status.getDifferedAt() != 0) {
             row.put("differedAt", status.getDifferedAt());
         }

@@ -35,14 +35,22 @@ public final class ReplaySettings {
         return number.matches("\\d{1,18}") ? Long.parseLong(number) : 0;
     }
 
-    /** For a replay that differs at {@code index}: the cause, and the ways out. */
-    public static String refusal(String group, long index) {
+    /**
+     * For a replay that differs at {@code index}: the cause, what is at stake, and the ways out.
+     *
+     * @param undecodable the commands that the present code cannot decode; empty for none
+     */
+    public static String refusal(String group, long index, String undecodable) {
         return "executing the log again gives another state than a quorum has confirmed at index " + index
                 + ", so acknowledged results would change. The state machine was changed without a new version(), or"
-                + " is not deterministic. If other members are repairing this one, wait. Otherwise start the"
-                + " previous code, run `concordat snapshot save --all` or stop it in"
-                + " an orderly way, and deploy again; or give the new code a new version(). To accept the new results"
-                + " instead, start with " + ACCEPT + " = \"" + group + "@" + index
+                + " is not deterministic. "
+                + (undecodable.isEmpty()
+                        ? ""
+                        : "This code cannot decode " + undecodable + ", so their effects would be lost. ")
+                + "If other members are repairing this one, wait. Otherwise start the previous code, which loses"
+                + " nothing, and deploy the change as a new version(). Accepting the new results instead cannot be"
+                + " undone: first stop each member and copy its directory, then start with " + ACCEPT + " = \"" + group
+                + "@" + index
                 + "\" (docs/use/machine-failures.md)";
     }
 }

@@ -100,4 +100,10 @@ public final class Logs {
             event.setCause(cause).log(pattern, arguments == null ? new Object[0] : arguments);
         }
     }
+
+    /** Shortens a text that a client or a peer has chosen, and removes line breaks and control characters. */
+    public static String oneLine(String text, int longest) {
+        String shown = text.length() <= longest ? text : text.substring(0, longest) + "...";
+        return shown.replaceAll("[\\p{C}\\p{Z}]", " ");
+    }
 }

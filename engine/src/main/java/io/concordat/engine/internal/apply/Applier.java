@@ -96,6 +96,7 @@ public final class Applier {
     private volatile SortedMap<String, Long> metrics;
     private volatile long applied;
     private volatile long stateBytes;
+    private volatile long timersOverdueMillis;
     private volatile long clusterNanos;
     private volatile boolean ended;
     private volatile boolean left;
@@ -132,7 +133,7 @@ public final class Applier {
         BooleanSupplier mayRunInline =
                 () -> context.group().changes() == null || context.shares().ofProgram() < 2;
         this.inline = new InlineCalls(loop, clock, context.parts().node.inlineTime(), mayRunInline);
-        this.calls = new MachineCalls(name);
+        this.calls = new MachineCalls(name, counters.failures);
         this.hasher = new StateHasher(context.pool(), new ViewThread(context, "hash"));
         this.snapshots = new DueSnapshots(context, listener::snapshotEnded);
         this.debt = snapshots.debt;
@@ -596,6 +597,7 @@ public final class Applier {
         refreshSoon();
         applied = index;
         stateBytes = machine().stateBytes();
+        timersOverdueMillis = machine().timersOverdueMillis();
         room.executed(stateBytes, machine()::useOfFullestClients);
         clusterNanos = machine().effectiveNanos();
         noteEnd();
@@ -694,6 +696,11 @@ public final class Applier {
         if (late != null) {
             late.cancel();
         }
+    }
+
+    /** See {@link GroupMachine#timersOverdueMillis}. */
+    public long timersOverdueMillis() {
+        return timersOverdueMillis;
     }
 
     public long stateBytes() {

@@ -125,8 +125,9 @@ public final class ReplayCheck {
         }
         LOG.warn(
                 "group {}: executing the log again gives another state at index {} than this member had at its stop. It"
-                        + " continues from the state of that stop, so earlier results stand. That is expected after a"
-                        + " bug fix. If the code is unchanged, the state machine is not deterministic.",
+                        + " continues from the state of that stop, so earlier results stand. The state machine"
+                        + " was changed without a new version(), or is not deterministic. Members whose code differs"
+                        + " may still diverge: see \"Deploy a bug fix\" in docs/use/machine-failures.md.",
                 context.group().name(),
                 entry.index());
         needsSaved = differs;
@@ -210,7 +211,8 @@ public final class ReplayCheck {
         if (changes != null) {
             changes.suspend();
         }
-        String refusal = ReplaySettings.refusal(group, index);
+        String refusal = ReplaySettings.refusal(
+                group, index, context.parts().counters.failures.undecodableCommands());
         context.conditions().raise(Condition.STATES_DIFFER, refusal);
         if (divergence.voters().isEmpty()) {
             context.fail(refusal);

@@ -21,7 +21,7 @@ final class ViewThread implements Executor {
     ViewThread(ReplicaContext context, String purpose) {
         this.parts = context.parts();
         this.purpose = purpose;
-        this.calls = new MachineCalls(context.group().name());
+        this.calls = new MachineCalls(context.group().name(), context.parts().counters.failures);
     }
 
     MachineCalls calls() {

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.context;
 
+import io.concordat.engine.internal.execution.FailureTally;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 
@@ -13,6 +14,7 @@ public final class GroupCounters {
     /** How long executing batches has taken. */
     public final LongAdder applyNanos = new LongAdder();
 
+    public final FailureTally failures = new FailureTally();
     public final LongAdder busy = new LongAdder();
     public final LongAdder expired = new LongAdder();
     public final LongAdder requests = new LongAdder();

@@ -8,6 +8,7 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.ClientNames;
 import io.concordat.change.internal.EpochMembers;
 import io.concordat.change.internal.EpochStart;
+import io.concordat.runtime.internal.DecodeFailures;
 import io.concordat.runtime.internal.ListenedCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
  * What the state machine sees of the command that is executed; one object per group, reused for every command.
  * Events are held until the call has succeeded.
  */
-final class CurrentCommand implements Command, EpochMembers, ListenedCommand {
+final class CurrentCommand implements Command, EpochMembers, ListenedCommand, DecodeFailures {
     private static final int WAIVER_REVISION = 4;
     /** Listeners compare the bytes of several members, and those of earlier releases send a command as it arrived. */
     private static final int AS_EXECUTED_REVISION = 7;
@@ -107,6 +108,11 @@ final class CurrentCommand implements Command, EpochMembers, ListenedCommand {
                 calls.warn("A command cannot be encoded as it was executed, so listeners get it as it was sent.");
             }
         }
+    }
+
+    @Override
+    public void undecodable(String reason) {
+        calls.reportUndecodable(reason, index);
     }
 
     /** The command for listeners. */

@@ -77,6 +77,8 @@ public final class GroupMachine {
     private boolean broken;
     /** The machine's last answer, so that it is not called between batches. Due until it is asked. */
     private long userDeadline;
+    /** Since when a failure of the machine holds up its timers, in cluster time; {@link Long#MAX_VALUE} if none does. */
+    private long heldUpSince = Long.MAX_VALUE;
 
     /**
      * Continues from {@code state}, whose root the caller has checked.
@@ -318,7 +320,25 @@ public final class GroupMachine {
         for (Session full = sessions.overflown(); full != null; full = sessions.overflown()) {
             bundles.end(full);
         }
-        return askDeadline(false) || !mayRepeat || user.hasOwnStructure();
+        boolean deadlineKnown = askDeadline(false);
+        noteHeldUpTimers(deadlineKnown, now);
+        return deadlineKnown || !mayRepeat || user.hasOwnStructure();
+    }
+
+    /** A timer that a command of this batch has made due is not held up: it runs with the next batch. */
+    private void noteHeldUpTimers(boolean deadlineKnown, long now) {
+        if (!deadlineKnown) {
+            heldUpSince = Math.min(heldUpSince, now);
+        } else if (userDeadline <= now && now < facts.expireAfter()) {
+            heldUpSince = Math.max(0, userDeadline);
+        } else {
+            heldUpSince = Long.MAX_VALUE;
+        }
+    }
+
+    /** How long a failure of the machine had held up its timers at the last batch. At least 1 if it did, else 0. */
+    public long timersOverdueMillis() {
+        return heldUpSince == Long.MAX_VALUE ? 0 : Math.max(1, (facts.effectiveNanos() - heldUpSince) / 1_000_000);
     }
 
     /** At the first entry of an epoch. In a restored cluster, all code gets the floor before its first command. */

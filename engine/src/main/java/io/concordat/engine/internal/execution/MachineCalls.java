@@ -27,6 +27,7 @@ public final class MachineCalls {
     private static final long POLL_NANOS = 1_000_000;
 
     private final String group;
+    private final FailureTally tally;
     private final TreeMap<String, Long> failures = new TreeMap<>();
     private long begun;
     private volatile @Nullable Call running;
@@ -43,7 +44,12 @@ public final class MachineCalls {
     public record Call(long number, String method, Thread thread, boolean mayWrite) {}
 
     public MachineCalls(String group) {
+        this(group, new FailureTally());
+    }
+
+    public MachineCalls(String group, FailureTally tally) {
         this.group = group;
+        this.tally = tally;
     }
 
     /** While {@code differs}, the machine is not told that its state is final, so it shows none to readers. */
@@ -228,12 +234,13 @@ public final class MachineCalls {
             // The machine needs no correction, and the stop of the replica names the cause.
             return;
         }
+        tally.failed(failure, index);
         long times = count(failure.place());
         hasFailed = true;
         if (Long.bitCount(times) == 1) {
             LOG.warn(
                     "At index {} {} (this has happened {} times before). {} Correct the state machine. If"
-                            + " that changes the result of a command, deploy it with orderly stops, or as a new"
+                            + " that changes what a command or a timer does, the fix must be a new"
                             + " version(): see \"Deploy a bug fix\" in docs/use/machine-failures.md.",
                     index,
                     failure.getMessage(),
@@ -246,6 +253,21 @@ public final class MachineCalls {
     /** Whether the log has advised a correction of the machine. Any thread. */
     public boolean hasFailed() {
         return hasFailed;
+    }
+
+    void reportUndecodable(String reason, long index) {
+        String shown = tally.undecodable(reason, index);
+        long times = count("undecodable");
+        if (Long.bitCount(times) == 1) {
+            LOG.warn(
+                    "group {}: a command at index {} cannot be decoded, and has no effect: {} (this has happened {} times"
+                            + " before). If earlier code has executed it, go back to that code: see \"Change a record"
+                            + " later\" in docs/use/typed-commands.md. Otherwise correct its sender.",
+                    group,
+                    index,
+                    shown,
+                    times - 1);
+        }
     }
 
     /** Logs a mistake that is no exception, once. */

@@ -10,6 +10,7 @@ public final class MachineFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final Throwable thrown;
+    private final String method;
     private final String place;
 
     MachineFailure(String group, String method, Throwable thrown) {
@@ -23,12 +24,22 @@ public final class MachineFailure extends RuntimeException {
                 true,
                 false);
         this.thrown = thrown;
+        this.method = method;
         StackTraceElement[] trace = printable.getStackTrace();
         this.place = method + " " + thrown.getClass().getName() + (trace.length == 0 ? "" : " " + trace[0]);
     }
 
     String thrownText() {
         return Thrown.describe(thrown);
+    }
+
+    /** Without the exception's message, which may hold data that not every reader of a status may see. */
+    String summary() {
+        return thrown.getClass().getName() + " in " + method;
+    }
+
+    String method() {
+        return method;
     }
 
     /** Equal for failures at the same place in the code. */

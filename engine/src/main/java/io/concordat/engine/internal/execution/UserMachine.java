@@ -436,7 +436,10 @@ public final class UserMachine {
         if (hasOwnStructure()) {
             throw new ApplyFailedException(what, moment.index(), failure);
         }
-        calls.report(failure, moment.index(), "Nothing was changed by " + what + ", and the group continues.");
+        String rest = failure.method().equals("expire")
+                ? "all later timers of the group wait until it succeeds."
+                : "the group continues.";
+        calls.report(failure, moment.index(), "Nothing was changed by " + what + ", and " + rest);
         undo(true);
     }
 

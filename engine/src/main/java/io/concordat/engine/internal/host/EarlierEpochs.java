@@ -14,6 +14,7 @@ import io.concordat.engine.internal.context.EndedState;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.engine.internal.execution.ChangeJudge;
+import io.concordat.engine.internal.execution.FailureTally;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineSource;
@@ -45,7 +46,12 @@ import org.slf4j.Logger;
  * @param history ends with the epoch that the log is in
  */
 record EarlierEpochs(
-        EpochHost epochs, HostSetup host, EpochHistory history, SnapshotStore store, ConfirmedStates confirmed) {
+        EpochHost epochs,
+        HostSetup host,
+        EpochHistory history,
+        SnapshotStore store,
+        ConfirmedStates confirmed,
+        FailureTally failures) {
     private static final Logger LOG = Logs.of(EarlierEpochs.class);
     private static final int READ_BYTES = 1 << 20;
 
@@ -160,7 +166,7 @@ record EarlierEpochs(
             if (!ReplaySettings.accepts(host.settings(), group, index)) {
                 throw new StorageException(
                         ErrorCode.WRONG_VERSION,
-                        ReplaySettings.refusal(group, index)
+                        ReplaySettings.refusal(group, index, failures.undecodableCommands())
                                 + ". If the other members serve, you can also empty this node's data directory");
             }
             LOG.warn("group {}: {} accepts new results up to index {}", group, ReplaySettings.ACCEPT, index);
@@ -179,6 +185,7 @@ record EarlierEpochs(
 
     private MachineSource machines(HostSetup setup, boolean newRules) {
         HostedGroup group = ReplicaStart.group(setup, history.group());
-        return new MachineSource(group.machines(), new MachineCalls(group.name()), newRules, store.checkpoints());
+        return new MachineSource(
+                group.machines(), new MachineCalls(group.name(), failures), newRules, store.checkpoints());
     }
 }

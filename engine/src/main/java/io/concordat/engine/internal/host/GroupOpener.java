@@ -16,6 +16,7 @@ import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.engine.internal.epoch.FixedEpoch;
 import io.concordat.engine.internal.execution.ExecutionRules;
+import io.concordat.engine.internal.execution.FailureTally;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineFailure;
@@ -226,7 +227,7 @@ public final class GroupOpener {
             return files;
         }
         store.checkpoints().findWith(() -> ReplicaStart.store(setup, group.id()));
-        log = new EarlierEpochs(epochs, host, entered, store, confirmed).cut(log);
+        log = new EarlierEpochs(epochs, host, entered, store, confirmed, new FailureTally()).cut(log);
         // New rules and accepted results apply from the marked snapshot on.
         boolean replays = (rules != null && !RulesCheck.unchanged(rules, log))
                 || ReplaySettings.accepts(host.settings(), group.name(), Math.max(1, confirmed.indexOf(group.id())));

@@ -209,11 +209,16 @@ final class OutvotedReplica {
         context.conditions()
                 .raise(
                         Condition.STATES_DIFFER,
-                        ReplaySettings.refusal(context.group().name(), standing.differsAt()));
+                        ReplaySettings.refusal(
+                                context.group().name(),
+                                standing.differsAt(),
+                                context.parts().counters.failures.undecodableCommands()));
         context.conditions()
                 .raise(
                         Condition.REPAIRING,
-                        found == null ? "too few running members have the confirmed state" : repair.progress());
+                        found == null
+                                ? "too few running members have the confirmed state, so this needs your help"
+                                : repair.progress());
         if (found != null) {
             handOver(found);
         }

@@ -54,6 +54,11 @@ final class NodeMeters {
             gauge("pending.bytes", "requests of clients from arrival to answer", StatusReply::getPendingBytes),
             gauge("sync.seconds", "median of the last 1,000 synced writes", s -> s.getSyncMicrosP50() / 1e6),
             gauge("pause.seconds", "longest pause within a minute", s -> s.getLongestPauseMillis() / 1e3),
+            gauge(
+                    "timers.overdue.seconds",
+                    "how long a failure of the state machine has held up its timers",
+                    s -> s.getTimersOverdueMillis() / 1e3),
+            counter("failed.calls", "calls into the state machine that have thrown", StatusReply::getFailedCalls),
             counter("commands", "commands executed", StatusReply::getCommands),
             counter("batches", "batches executed", StatusReply::getBatches),
             counter("refused.busy", "requests answered with BUSY", StatusReply::getBusy),
