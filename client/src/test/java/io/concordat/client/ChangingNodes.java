@@ -28,7 +28,7 @@ import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Proposal;
 import io.concordat.client.FakeNodes.Arrived;
 import io.concordat.client.internal.KnownEpochs;
-import io.concordat.client.internal.change.Survey;
+import io.concordat.client.internal.survey.Survey;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier;

@@ -14,7 +14,7 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.Succession;
-import io.concordat.client.internal.change.Survey;
+import io.concordat.client.internal.survey.Survey;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import java.time.Duration;

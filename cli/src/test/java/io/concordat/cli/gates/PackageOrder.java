@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 final class PackageOrder {
     static final Map<String, String> TOP_DOWN = Map.of(
             "client",
-            "change feed core session reads routing link",
+            "change approval survey feed core session reads routing link",
             "engine",
-            "host restore group replica apply intake idle peers context leading diagnosis epoch snapshot log execution"
+            "host approval restore group replica apply intake idle peers context leading diagnosis epoch snapshot log execution"
                     + " store state",
             "node",
             "restore local founding forming http member meters directory code process",

@@ -4,6 +4,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClientException;
+import io.concordat.client.internal.survey.Survey;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import java.util.stream.LongStream;

@@ -7,6 +7,7 @@ import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.client.ClientException;
 import io.concordat.client.UpgradePlan;
+import io.concordat.client.internal.survey.Survey;
 import io.concordat.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.concordat.client.internal.change;
 
 import io.concordat.change.Configuration;
+import io.concordat.client.internal.survey.Survey;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 

@@ -4,6 +4,7 @@ import io.concordat.change.Configuration;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.link.RequestFailures;
+import io.concordat.client.internal.survey.Survey;
 import io.concordat.error.ErrorCode;
 import io.concordat.memory.internal.ClusterMemory;
 import io.concordat.memory.internal.MemoryPlan;

@@ -4,6 +4,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.GroupRegistry;
 import io.concordat.change.internal.RestoreFloor;
+import io.concordat.client.internal.survey.Survey;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -7,6 +7,8 @@ import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.Messages;
 import io.concordat.client.internal.link.Messages.Answer;
 import io.concordat.client.internal.reads.IdempotentRequests;
+import io.concordat.client.internal.survey.Poll;
+import io.concordat.client.internal.survey.Survey;
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.ArrayList;

@@ -14,6 +14,7 @@ import io.concordat.change.internal.Ready;
 import io.concordat.change.internal.SlowOpening;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.approval.ChangeConsent;
 import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.replica.Replica;
@@ -31,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
  * Whether this node can run a proposed configuration. There is no way back after a handover, so everything that could
  * stop the next epoch is tried before the node signs. Thread-safe; it may wait for the disk.
  */
-final class ChangeReadiness {
+final class ChangeReadiness implements ChangeConsent.Readiness {
     /** These bring other conditions with them, so they are reported first. */
     private static final List<String> CAUSES = List.of(Condition.JOINING, Condition.MACHINE_BLOCKED);
 
@@ -103,7 +104,8 @@ final class ChangeReadiness {
     }
 
     /** The checks of {@link #sign} that try no state machine, and that hold however healthy the groups are. */
-    void requirePossible(Configuration present, Configuration next) throws StartRefused {
+    @Override
+    public void requirePossible(Configuration present, Configuration next) throws StartRefused {
         requireSuccessor(present, next);
         requireStatesFit(present, staying(next), checked(next));
     }
@@ -120,7 +122,8 @@ final class ChangeReadiness {
     }
 
     /** Fails with {@link StartRefused}, whose code is NOT_READY if the reason may pass. */
-    CompletableFuture<Ready> sign(Configuration present, Proposal proposal) throws StartRefused {
+    @Override
+    public CompletableFuture<Ready> sign(Configuration present, Proposal proposal) throws StartRefused {
         Configuration next = proposal.next();
         requireSuccessor(present, next);
         if (ChangeRules.needsAllVoters(present, next) && !proposal.unanimous()) {

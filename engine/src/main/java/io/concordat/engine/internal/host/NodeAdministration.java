@@ -11,6 +11,7 @@ import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
+import io.concordat.engine.internal.approval.ChangeConsent;
 import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -41,7 +42,7 @@ public final class NodeAdministration {
         this.groups = groups;
         this.node = groups.node();
         this.readiness = new ChangeReadiness(groups);
-        this.consent = new ChangeConsent(groups, readiness, LOG);
+        this.consent = new ChangeConsent(node.setup(), groups::configuration, readiness, LOG);
     }
 
     /** Returns false if {@code frame} is no such operation. */

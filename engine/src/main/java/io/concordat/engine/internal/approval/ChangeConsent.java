@@ -1,4 +1,4 @@
-package io.concordat.engine.internal.host;
+package io.concordat.engine.internal.approval;
 
 import io.concordat.approval.internal.ApprovalBook;
 import io.concordat.approval.internal.Approvals;
@@ -10,32 +10,41 @@ import io.concordat.change.Configuration;
 import io.concordat.change.ConfigurationDifference;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
+import io.concordat.engine.HostSetup;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Collects the approvals of administrators, and signs READY once they suffice. It logs both. Thread-safe. */
-final class ChangeConsent {
-    private final HostedGroups groups;
-    private final ChangeReadiness readiness;
+public final class ChangeConsent {
+    private final Supplier<Configuration> configuration;
+    private final Readiness readiness;
     private final Logger log;
     private final ApprovalBook book;
     private final AtomicReference<@Nullable Hash> audited = new AtomicReference<>();
 
-    ChangeConsent(HostedGroups groups, ChangeReadiness readiness, Logger log) {
-        this.groups = groups;
+    /** Whether this node can run a change, whoever has approved it. */
+    public interface Readiness {
+        void requirePossible(Configuration present, Configuration next) throws StartRefused;
+
+        CompletableFuture<Ready> sign(Configuration present, Proposal proposal) throws StartRefused;
+    }
+
+    public ChangeConsent(HostSetup setup, Supplier<Configuration> configuration, Readiness readiness, Logger log) {
+        this.configuration = configuration;
         this.readiness = readiness;
         this.log = log;
-        this.book = new ApprovalBook(groups.node().setup().runtime().clock()::monotonicNanos);
+        this.book = new ApprovalBook(setup.runtime().clock()::monotonicNanos);
     }
 
     /** A change that cannot run is refused now, and not only hours later, when the last administrator approves it. */
-    void approve(Bytes key, Configuration next) throws StartRefused {
-        Configuration present = groups.configuration();
+    public void approve(Bytes key, Configuration next) throws StartRefused {
+        Configuration present = configuration.get();
         if (!Threshold.isJoint(present.settings())) {
             throw new StartRefused(ErrorCode.NOT_READY, "it needs no approvals in epoch " + present.epoch());
         }
@@ -48,24 +57,24 @@ final class ChangeConsent {
         }
     }
 
-    void withdraw(Bytes key, @Nullable Hash digest) {
+    public void withdraw(Bytes key, @Nullable Hash digest) {
         if (book.withdraw(key, digest)) {
             log.info("Audit: the key {} withdraws its approval", key.toHex());
         }
     }
 
-    Approvals approvals() {
-        return book.standing(groups.configuration());
+    public Approvals approvals() {
+        return book.standing(configuration.get());
     }
 
-    Configuration approved(Hash digest) throws StartRefused {
+    public Configuration approved(Hash digest) throws StartRefused {
         return book.configuration(digest)
                 .orElseThrow(() -> new StartRefused(ErrorCode.NOT_READY, "it holds no approval of that change"));
     }
 
-    CompletableFuture<Ready> signForAdministrator(Bytes key, Proposal proposal) throws StartRefused {
+    public CompletableFuture<Ready> signForAdministrator(Bytes key, Proposal proposal) throws StartRefused {
         // Read once: the threshold must be that of the epoch which the signature ends.
-        Configuration present = groups.configuration();
+        Configuration present = configuration.get();
         Approvals approvals = book.standing(present);
         List<String> approvers = ConfigurationFacts.names(
                 approvals.approvers(present, proposal.next().digest()));
@@ -79,8 +88,8 @@ final class ChangeConsent {
     }
 
     /** The administrators have approved this change when they enrolled the invitation. */
-    CompletableFuture<Ready> signForInvited(Bytes key, Proposal proposal) throws StartRefused {
-        return sign(key, groups.configuration(), proposal, List.of());
+    public CompletableFuture<Ready> signForInvited(Bytes key, Proposal proposal) throws StartRefused {
+        return sign(key, configuration.get(), proposal, List.of());
     }
 
     private CompletableFuture<Ready> sign(Bytes key, Configuration present, Proposal proposal, List<String> approvers)

@@ -1,4 +1,4 @@
-package io.concordat.client.internal.change;
+package io.concordat.client.internal.approval;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +13,7 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.Proposal;
 import io.concordat.client.ApprovalsNeeded;
+import io.concordat.client.internal.survey.Survey;
 import io.concordat.config.Settings;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.concordat.client.internal.change;
+package io.concordat.client.internal.approval;
 
 import io.concordat.approval.internal.ApprovalRules;
 import io.concordat.approval.internal.Approvals;
@@ -12,6 +12,7 @@ import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.Proposal;
 import io.concordat.client.ApprovalsNeeded;
 import io.concordat.client.PendingChange;
+import io.concordat.client.internal.survey.Survey;
 import io.concordat.error.internal.Advice;
 import io.concordat.memory.internal.Consequences;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The approvals that the members report, by node. No single report is believed under PBFT. */
-record HeldApprovals(Configuration present, SortedMap<Integer, Approvals> byNode) {
+public record HeldApprovals(Configuration present, SortedMap<Integer, Approvals> byNode) {
     /** The changes that an administrator has approved at a correct voter. */
     List<Hash> digests() {
         return ApprovalRules.administrators(present).stream()
@@ -59,7 +60,7 @@ record HeldApprovals(Configuration present, SortedMap<Integer, Approvals> byNode
      *
      * @param leaving whether the change ends the caller's role. It might then be unable to see the outcome
      */
-    void requireEnough(Proposal proposal, boolean leaving) {
+    public void requireEnough(Proposal proposal, boolean leaving) {
         PendingChange change = pending(proposal.next());
         String state = "the change has " + change.approvers().size() + " of " + change.needed() + " approvals, from "
                 + ConfigurationFacts.names(change.approvers());

@@ -1,4 +1,4 @@
-package io.concordat.client.internal.change;
+package io.concordat.client.internal.survey;
 
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.link.RequestFailures;
@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 public final class Poll<T> {
     public final SortedMap<Integer, T> answers = new TreeMap<>();
     /** Of all awaited nodes without an answer, and of others that have failed. */
-    final SortedMap<Integer, ClientException> failures = new TreeMap<>();
+    public final SortedMap<Integer, ClientException> failures = new TreeMap<>();
 
     private final Loop loop;
     private final Collection<Integer> nodes;

@@ -1,4 +1,4 @@
-package io.concordat.client.internal.change;
+package io.concordat.client.internal.survey;
 
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
@@ -51,7 +51,7 @@ public record Survey(
     }
 
     /** New reports of those members that have given one. */
-    CompletableFuture<Survey> again(ClientCore client, long graceNanos, IntPredicate learners) {
+    public CompletableFuture<Survey> again(ClientCore client, long graceNanos, IntPredicate learners) {
         return ask(client, reports.keySet(), graceNanos, learners);
     }
 
@@ -164,7 +164,7 @@ public record Survey(
     }
 
     /** What differs between the files of two nodes, apart from addresses; null if nothing does. */
-    static @Nullable String difference(Configuration one, Configuration other) {
+    public static @Nullable String difference(Configuration one, Configuration other) {
         if (!one.clients().equals(other.clients())) {
             return "other client keys";
         }
@@ -206,7 +206,7 @@ public record Survey(
     }
 
     /** Each reason once, with its nodes. */
-    static String listed(Map<Integer, ClientException> failures, EpochHistory history) {
+    public static String listed(Map<Integer, ClientException> failures, EpochHistory history) {
         Map<String, List<String>> byReason = new LinkedHashMap<>();
         failures.forEach((node, failure) -> byReason.computeIfAbsent(
                         RequestFailures.reason(failure), reason -> new ArrayList<>())
@@ -219,14 +219,14 @@ public record Survey(
         return text.toString();
     }
 
-    ClusterMemory memory() {
+    public ClusterMemory memory() {
         Map<Integer, MemoryReport> answers = new TreeMap<>();
         reports.forEach((node, report) -> answers.put(node, report.memory()));
         return new ClusterMemory(roster(), answers);
     }
 
     /** The highest value that a correct voter has reached. */
-    long reached(ToLongFunction<NodeReport> value) {
+    public long reached(ToLongFunction<NodeReport> value) {
         List<Long> values = reports.values().stream()
                 .filter(report -> roster().voter(report.node()).isPresent())
                 .map(value::applyAsLong)
@@ -235,7 +235,7 @@ public record Survey(
         return values.isEmpty() ? 0 : values.get(Math.min(values.size(), roster().oneCorrect()) - 1);
     }
 
-    static long applied(NodeReport report, int group) {
+    public static long applied(NodeReport report, int group) {
         NodeReport.Progress progress = report.groups().get(group);
         return progress == null ? 0 : Math.max(0, progress.appliedIndex());
     }

@@ -1,4 +1,4 @@
-package io.concordat.client.internal.change;
+package io.concordat.client.internal.approval;
 
 import io.concordat.approval.internal.Approvals;
 import io.concordat.approval.internal.Threshold;
@@ -15,6 +15,8 @@ import io.concordat.client.PendingChange;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.link.RequestFailures;
+import io.concordat.client.internal.survey.Poll;
+import io.concordat.client.internal.survey.Survey;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import java.util.ArrayList;
@@ -32,7 +34,7 @@ public record ApprovalRequests(ClientCore client, Configuration present) {
     private static final long READING_GRACE_NANOS = 250_000_000;
 
     /** The count is a second question: of two administrators who approve at once, one then sees both approvals. */
-    CompletableFuture<HeldApprovals> approve(Configuration next) {
+    public CompletableFuture<HeldApprovals> approve(Configuration next) {
         List<CompletableFuture<Void>> confirmations = next.roster().members().stream()
                 .filter(this::getsAnotherKey)
                 .map(this::confirmKey)
