@@ -12,7 +12,9 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.Revisions;
+import io.concordat.client.ClusterClient;
 import io.concordat.simulation.CrowdedCluster.Member;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -124,6 +126,13 @@ class ChangedCodeTest {
         allReport("version()");
         assertThat(cluster.await(early)).isInstanceOf(Outcome.Refused.class);
         assertThat(published).contains(TOLD).doesNotContain(REWRITTEN);
+        ClusterClient caller = cluster.client(0);
+        CompletableFuture<String> error = caller.openSession(Duration.ofSeconds(60), Duration.ofSeconds(3))
+                .handle((session, failure) -> String.valueOf(failure));
+        assertThat(cluster.await(error))
+                .contains("node 1", "reported states-differ", "acknowledged results would change", "concordat status")
+                .doesNotContain("replay.accept");
+        caller.close();
         crashAndDeploy(false);
         allServe(TOLD);
     }

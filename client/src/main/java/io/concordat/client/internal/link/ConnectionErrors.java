@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 /** Why nodes could not be reached lately, so that a timeout can name its cause. Confined to the client's loop. */
 public final class ConnectionErrors {
     /** A client that needs a node dials it again within this time, so older errors explain nothing. */
-    private static final long RECENT_NANOS = 5_000_000_000L;
+    static final long RECENT_NANOS = 5_000_000_000L;
 
-    private static final int LONGEST_MESSAGE = 300;
+    static final int LONGEST_MESSAGE = 300;
+
+    public final ReportedConditions conditions;
 
     private final Clock clock;
     private final @Nullable KnownEpochs known;
@@ -39,6 +41,7 @@ public final class ConnectionErrors {
     ConnectionErrors(ClientSetup setup, @Nullable KnownEpochs known) {
         this.clock = setup.runtime().clock();
         this.known = known;
+        this.conditions = new ReportedConditions(clock);
         use(setup);
     }
 
@@ -112,7 +115,7 @@ public final class ConnectionErrors {
                 > tolerated;
     }
 
-    /** {@code message}, followed by the last error of each node. */
+    /** {@code message}, followed by the last error and the condition of each node. */
     public String explain(String message) {
         StringBuilder text = new StringBuilder(message);
         SilentLeader leader = leaderOutOfReach();
@@ -124,6 +127,12 @@ public final class ConnectionErrors {
         }
         recent().forEach((node, failure) ->
                 text.append("; node ").append(shown(node)).append(": ").append(failure.message));
+        text.append(conditions.describe(this::shown));
+        if (leader == null && conditions.members() > tolerated) {
+            return Advice.with(
+                    text.toString(),
+                    "Run `concordat status`, and look up the condition in docs/operate/monitoring.md.");
+        }
         return leader == null
                 ? withAdvice(text.toString())
                 : Advice.with(

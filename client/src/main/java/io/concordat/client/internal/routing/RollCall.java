@@ -200,6 +200,9 @@ public final class RollCall {
                 replies.remove(node);
                 return;
             }
+            if (context.setup.nodes().contains(node)) {
+                context.errors.conditions.reported(node, status.getConditionsMap());
+            }
             if (context.setup.nodes().contains(node)
                     && status.getAppliedIndex() < status.getCommitIndex()
                     && !status.containsConditions(Condition.NO_QUORUM)
