@@ -34,6 +34,24 @@ tests:
         exp_alerts:
           - exp_labels: {job: concordat, group: main, severity: critical}
             exp_annotations: {summary: "Group main has no ready leader, so commands fail. Start the members that are down."}
+  # A timer that fails once is a warning that ends. One that keeps failing is critical.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_failed_calls_total{job="concordat",node="1",group="jobs"}', values: 0 0 1x13 60+60x4}
+      - {series: 'concordat_timers_overdue_seconds{job="concordat",node="1",group="jobs"}', values: 0 0 1 0x12 60+60x4}
+    alert_rule_test:
+      - {alertname: ConcordatTimersOverdue, eval_time: 3m}
+      - alertname: ConcordatMachineCallsFail
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: concordat, group: jobs, severity: warning}
+            exp_annotations: {summary: "The state machine of group jobs has thrown an exception. Run concordat status, and read a member's log."}
+      - {alertname: ConcordatMachineCallsFail, eval_time: 14m}
+      - alertname: ConcordatTimersOverdue
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {job: concordat, group: jobs, severity: critical}
+            exp_annotations: {summary: "A failure of its state machine holds up all timers of group jobs. Read a member's log, and deploy a fix as a new version."}
   # Catching up gets five minutes, a full disk does not.
   - interval: 1m
     input_series:

@@ -87,6 +87,19 @@ groups:
         annotations:
           summary: "The state of node {{ or $labels.exported_node $labels.node }} has differed from a quorum in group {{ $labels.group }}. Read its log."
 
+      - alert: ConcordatTimersOverdue
+        expr: max by (job, group) (concordat_timers_overdue_seconds) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A failure of its state machine holds up all timers of group {{ $labels.group }}. Read a member's log, and deploy a fix as a new version."
+
+      - alert: ConcordatMachineCallsFail
+        expr: max by (job, group) (increase(concordat_failed_calls_total[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The state machine of group {{ $labels.group }} has thrown an exception. Run concordat status, and read a member's log."
+
       - alert: ConcordatByzantineMember
         expr: concordat_byzantine_reports_total > 0
         labels: {severity: critical}

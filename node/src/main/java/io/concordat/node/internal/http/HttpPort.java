@@ -113,6 +113,13 @@ public final class HttpPort implements AutoCloseable {
             if (!status.getLastViewChange().isEmpty()) {
                 group.put("lastViewChange", status.getLastViewChange());
             }
+            if (status.getFailedCalls() != 0) {
+                group.put("failedCalls", status.getFailedCalls());
+                group.put("lastFailedCall", status.getLastFailedCall());
+            }
+            if (status.getTimersOverdueMillis() != 0) {
+                group.put("timersOverdueMillis", status.getTimersOverdueMillis());
+            }
             groups.add(group);
         }
         return Json.of(Json.object("node", node.id(), "groups", groups));

@@ -175,6 +175,9 @@ record Overview(
         if (report.node() == self && !status.getStateWarning().isEmpty()) {
             warnings.add(status.getStateWarning());
         }
+        if (status.getTimersOverdueMillis() > 0) {
+            warnings.add(where + "a failure of the state machine holds up all its timers. Read the node's log.");
+        }
         if (status.getByzantineReports() > 0) {
             warnings.add(where + "it has received contradictory messages from a member. Run concordat evidence ls.");
         }
