@@ -59,6 +59,7 @@ public final class WordCounts extends TypedStateMachine<WordCounts.Word, Long> {
                             .raft("a=127.0.0.1:7400")
                             .host("words", () -> new WordCounts(store))
                             .start()) {
+                Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // for SIGTERM
                 TypedGroup<Word, Long> words = node.group("words", CODEC);
                 System.out.println("start " + start + ": "
                         + words.submit(new Word("hello")).get());

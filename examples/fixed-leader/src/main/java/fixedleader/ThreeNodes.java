@@ -31,6 +31,8 @@ public final class ThreeNodes {
     }
 
     private static Node start(Path cluster, int node) throws StartRefused {
-        return Concordat.node(cluster.resolve("node-" + node)).host("count", Count::new).start();
+        Node started = Concordat.node(cluster.resolve("node-" + node)).host("count", Count::new).start();
+        Runtime.getRuntime().addShutdownHook(new Thread(started::close)); // for SIGTERM
+        return started;
     }
 }

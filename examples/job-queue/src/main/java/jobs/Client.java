@@ -12,6 +12,8 @@ public final class Client {
                 case "take" -> queue.submit(new JobQueue.Take());
                 case "waiting" -> queue.query(new JobQueue.Waiting());
                 case "cancel" -> queue.submit(new JobQueue.Cancel(Long.parseLong(args[2])));
+                case "deadline" ->
+                    queue.submit(new JobQueue.Deadline(Long.parseLong(args[2]), Integer.parseInt(args[3])));
                 default -> throw new IllegalArgumentException("unknown request: " + args[1]);
             };
             System.out.println(reply.get().jobs());

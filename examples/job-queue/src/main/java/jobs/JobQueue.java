@@ -26,6 +26,9 @@ public class JobQueue extends TypedStateMachine<JobQueue.Request, JobQueue.Reply
     @Since("2")
     public record Cancel(long number) implements Request {}
 
+    @Since("2")
+    public record Deadline(long number, int seconds) implements Request {}
+
     public record Job(long number, String task) {}
 
     /** The jobs that a request has added, removed or found. */
@@ -33,7 +36,7 @@ public class JobQueue extends TypedStateMachine<JobQueue.Request, JobQueue.Reply
 
     public static final Codec.Pair<Request, Reply> CODEC = RecordCodec.pair(Request.class, Reply.class);
 
-    private SortedStateMap<Long, Job> waiting;
+    protected SortedStateMap<Long, Job> waiting;
     private StateMap<Long> counts;
 
     public JobQueue() {
@@ -49,13 +52,17 @@ public class JobQueue extends TypedStateMachine<JobQueue.Request, JobQueue.Reply
     @Override
     protected Reply execute(Request command, Command context) {
         if (command instanceof Add add) {
-            Job job = new Job(counts.getOrDefault("added", 0L) + 1, add.task());
-            counts.put("added", job.number());
-            waiting.put(job.number(), job);
-            return new Reply(List.of(job));
+            return add(add);
         }
         Map.Entry<Long, Job> oldest = waiting.first(KeyRange.all());
         return command instanceof Take && oldest != null ? remove(oldest.getKey()) : new Reply(List.of());
+    }
+
+    protected Reply add(Add add) {
+        Job job = new Job(counts.getOrDefault("added", 0L) + 1, add.task());
+        counts.put("added", job.number());
+        waiting.put(job.number(), job);
+        return new Reply(List.of(job));
     }
 
     protected Reply remove(long number) {

@@ -22,6 +22,11 @@ public class JobService {
 
     @Bean
     HostedMachine version2() {
-        return new HostedMachine("jobs", JobQueueV2::new);
+        return new HostedMachine("jobs", () -> new JobQueueV2("2"));
+    }
+
+    @Bean
+    HostedMachine version2Fixed() {
+        return new HostedMachine("jobs", () -> new JobQueueV2("2.1"));
     }
 }

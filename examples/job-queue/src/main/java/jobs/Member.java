@@ -8,8 +8,10 @@ public final class Member {
     public static void main(String[] args) throws Exception {
         try (Node node = Concordat.node(Path.of(args[0]))
                 .host("jobs", JobQueue::new)
-                .host("jobs", JobQueueV2::new)
+                .host("jobs", () -> new JobQueueV2("2"))
+                .host("jobs", () -> new JobQueueV2("2.1"))
                 .start()) {
+            Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // for SIGTERM
             System.out.println("member " + node.id() + " has started");
             Thread.currentThread().join(); // until the process is ended
         }

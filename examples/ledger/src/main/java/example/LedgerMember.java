@@ -18,6 +18,7 @@ public final class LedgerMember {
                 .host("ledger", Ledger::new)
                 .set("client.timeout", "30s") // commands wait until a quorum runs
                 .start()) {
+            Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // for SIGTERM
             System.out.println("ready " + node.id());
             TypedGroup<Ledger.Request, Long> ledger = node.group("ledger", Ledger.CODEC);
             for (Scanner requests = new Scanner(System.in); requests.hasNextLine(); ) {

@@ -69,7 +69,7 @@ final class TutorialShell implements AutoCloseable {
         }
         assertThat(withoutIndexes(output.getOut().substring(before).lines()))
                 .as(command)
-                .filteredOn(line -> line.contains("[Job["))
+                .filteredOn(line -> line.contains("[Job[") || line.equals("[]"))
                 .isEqualTo(withoutIndexes(expected.stream()));
     }
 
