@@ -2,7 +2,9 @@ package io.concordat.api;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.runtime.internal.LayoutFormat;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,11 @@ public interface Codec<T> {
         public String decode(Bytes bytes) {
             return bytes.toUtf8();
         }
+
+@Override
+public SortedMap<String, String> describeFormat() {
+return LayoutFormat.of("UTF-8", Map.of());
+}
     };
 
     Bytes encode(T value);

@@ -4,6 +4,9 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.runtime.internal.LayoutFormat;
+import java.util.Map;
+import java.util.SortedMap;
 
 /**
  * A codec for the keys of a {@link SortedStateMap}. The encoded keys, compared as unsigned bytes, must sort as the keys
@@ -22,5 +25,19 @@ public interface KeyCodec<K> extends Codec<K> {
         public Long decode(Bytes bytes) throws MalformedException {
             return ByteReader.all(bytes, in -> in.raw(Long.BYTES).u64(0) ^ Long.MIN_VALUE);
         }
+
+@Override
+public SortedMap<String, String> describeFormat() {
+return LayoutFormat.of("Long", Map.of());
+}
+
+@Override
+public boolean acceptsTextBounds() { return false; }
     };
+
+    /**
+     * Whether the UTF-8 bytes of a text can be compared with these keys, as in {@link KeyRange#after(String)}. If not, a
+     * map reports such a range as a mistake.
+     */
+    default boolean acceptsTextBounds() { return true; }
 }

@@ -6,12 +6,16 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,10 +23,14 @@ import java.util.stream.Collectors;
 
 /** Lists the components, cases and constants of a type in one version, by their names in the bytes. Thread-safe. */
 final class FormatDescription {
-    private final Class<?> root;
+    /** Ends the name of a part that annotations replace with something else. */
+private static final String WRITTEN_AS = "(written as)";
+
+private final Class<?> root;
     private final ObjectMapper mapper;
     private final MachineVersion version;
     private final Set<Class<?>> seen = new HashSet<>();
+private final Map<String, List<Class<?>>> bySimpleName = new HashMap<>();
     private final SortedMap<String, String> parts = new TreeMap<>();
 
     FormatDescription(Class<?> root, ObjectMapper mapper, MachineVersion version) {
@@ -44,17 +52,19 @@ final class FormatDescription {
             return visit(type.getContentType()) + "[]";
         }
         Class<?> raw = type.getRawClass();
+String name = nameOf(raw);
         if (!Classes.inJdk(raw) && seen.add(raw)) {
             addConstants(raw);
             addCases(raw);
             addComponents(raw);
             addFormerNames(raw);
+addSubstitute(raw);
         }
         List<JavaType> arguments = type.getBindings().getTypeParameters();
         // A type such as T extends Comparable<T> contains itself.
         return arguments.isEmpty() || type instanceof ResolvedRecursiveType
-                ? raw.getSimpleName()
-                : arguments.stream().map(this::visit).collect(Collectors.joining(", ", raw.getSimpleName() + "<", ">"));
+                ? name
+                : arguments.stream().map(this::visit).collect(Collectors.joining(", ", name + "<", ">"));
     }
 
     /** With their positions, because sets and maps are written in that order. */
@@ -63,6 +73,9 @@ final class FormatDescription {
         for (Object each : type.isEnum() ? type.getEnumConstants() : new Object[0]) {
             if (each instanceof Enum<?> constant && !version.lacksConstant(constant)) {
                 add(type, constant.name(), "constant " + position++);
+if (Classes.hasJacksonAnnotations(type)) {
+add(type, constant.name() + WRITTEN_AS, mapper.valueToTree(constant).toString());
+}
             }
         }
     }
@@ -74,7 +87,7 @@ final class FormatDescription {
         for (NamedType each : cases == null ? List.<NamedType>of() : cases) {
             if (!version.lacks(each.getType())) {
                 String name = visit(mapper.constructType(each.getType()));
-                add(type, each.hasName() ? each.getName() : name, "case " + name);
+                add(type, each.hasName() ? each.getName() : name.replaceAll("#\\d+", ""), "case " + name);
             }
         }
     }
@@ -105,7 +118,23 @@ final class FormatDescription {
         }
     }
 
-    private void add(Class<?> owner, String name, String type) {
-        parts.putIfAbsent(owner.getSimpleName() + "." + name, type);
+    /** A type with {@code @JsonValue} has no components in the bytes. */
+private void addSubstitute(Class<?> type) {
+AnnotatedMember value = mapper.getSerializationConfig().introspect(mapper.constructType(type)).findJsonValueAccessor();
+if (value != null && !type.isEnum()) {
+add(type, WRITTEN_AS, value.getRawType().getSimpleName());
+}
+}
+
+/** {@code Status}, then {@code Status#2}. Qualified names would forbid moving a type, which changes no bytes. */
+private String nameOf(Class<?> type) {
+List<Class<?>> namesakes = bySimpleName.computeIfAbsent(type.getSimpleName(), name -> new ArrayList<>());
+if (!namesakes.contains(type)) { namesakes.add(type); }
+int number = namesakes.indexOf(type) + 1;
+return type.getSimpleName() + (number == 1 ? "" : "#" + number);
+}
+
+private void add(Class<?> owner, String name, String type) {
+        parts.putIfAbsent(nameOf(owner) + "." + name, type);
     }
 }

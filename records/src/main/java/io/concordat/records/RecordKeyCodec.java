@@ -7,6 +7,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import java.util.List;
+import java.util.SortedMap;
 
 /**
  * Keys that sort as their values do, for {@link io.concordat.api.StateMap#sorted}. A record sorts by its first
@@ -29,10 +30,12 @@ public final class RecordKeyCodec<K> implements KeyCodec<K> {
 
     private final Class<?> type;
     private final KeyLayout layout;
+private final SortedMap<String, String> format;
 
     private RecordKeyCodec(Class<K> type) {
         this.type = type;
         this.layout = RecordLayout.of(type, type.getSimpleName(), List.of());
+this.format = KeyDescription.of(type);
     }
 
     /**
@@ -79,4 +82,10 @@ public final class RecordKeyCodec<K> implements KeyCodec<K> {
         record.writeLeading(leading, out);
         return KeyRange.prefix(out.toBytes());
     }
+
+@Override
+public boolean acceptsTextBounds() { return false; }
+
+@Override
+public SortedMap<String, String> describeFormat() { return format; }
 }

@@ -21,6 +21,7 @@ import io.concordat.node.TestCluster;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.Since;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -107,6 +108,9 @@ class ChangedRecordsTest {
     @Test
     void theFileRevealsARenameToATestThatHasOnlyTheNewClasses() throws IOException {
         testRelease(List.of(FIRST));
+// As an editor on Windows may save it.
+Path file = directory.resolve("formats");
+Files.writeString(file, "\ufeff" + Files.readString(file).replace("\n", " \r\n"), StandardCharsets.UTF_16LE);
         assertThatThrownBy(() -> testRelease(List.of(machine(Renamed.Account.class, "1"))))
                 .hasMessageContainingAll(
                         "- version 1 | map 'm' | Account.cents | long", "+ version 1 | map 'm' | Account.balance");

@@ -6,7 +6,7 @@ import io.concordat.api.StateMachine;
 
 /** Keyed state whose host checks the codecs of its typed maps against the version of their machine. */
 public interface WatchedState {
-    void mapOpened(String name, Codec<?> values);
+    void mapOpened(String name, Codec<?> keys, Codec<?> values);
 
     /** This state for a mounted service, which has a version of its own. */
     KeyedState ownedBy(StateMachine service);

@@ -1,7 +1,6 @@
 package io.concordat.engine.internal.diagnosis;
 
 import io.concordat.api.Access;
-import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.DurableStore;
 import io.concordat.api.Expiry;
@@ -10,9 +9,9 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.diagnosis.RecordFormats.OpenedMap;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Call;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Write;
-import io.concordat.engine.internal.execution.MapFormat;
 import io.concordat.engine.internal.execution.SkipsTime;
 import io.concordat.engine.internal.store.StoreState;
 import java.io.IOException;
@@ -23,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +38,7 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
     private final SkipsTime time;
     private final SortedMap<Bytes, Write> writes = new TreeMap<>();
     private @Nullable RecordFormats formats;
+private boolean opening;
     private @Nullable StoreState store;
     private @Nullable Bytes lastCommand;
     private long clusterNanos = -1;
@@ -79,19 +78,22 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
         clusterNanos = -1;
         timersKnown = false;
         Call call = comparison.opensFirst(member) ? new Call("open() at index", 0, Bytes.EMPTY, 0) : null;
-        Set<MapFormat> maps = new LinkedHashSet<>();
-        BiConsumer<String, Codec<?>> opened =
-                (name, values) -> MapFormat.of(machine, name, values).ifPresent(maps::add);
+        Set<OpenedMap> maps = new LinkedHashSet<>();
+Consumer<OpenedMap> opened = map -> {
+// A machine may also create a map for each command.
+if (opening) { maps.add(map); }
+};
         KeyedState recording = new RecordingState(state, Bytes.EMPTY, writes, opened);
         Runnable open = () -> run("open", call, () -> machine.open(recording));
+opening = true;
         store = StoreState.of(durableStore());
         if (store == null) {
             open.run();
         } else {
             store.opening(stored -> new RecordingState(stored, IN_STORE, writes, opened), open);
         }
-        if (formats != null) {
-            formats.opened(version(), maps);
+        opening = false;
+if (formats != null) { formats.opened(machine, maps);
         }
     }
 

@@ -1,100 +1,142 @@
 package io.concordat.engine.internal.diagnosis;
 
 import io.concordat.api.Codec;
+import io.concordat.api.StateMachine;
 import io.concordat.engine.internal.execution.MapFormat;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The formats of the records that the machines of one group use in a test. A test has only the present classes, so the
- * formats of earlier releases come from a file. Its lines look like {@code version 1 | map 'a' | Account.cents | long}.
- * Thread-safe.
+ * formats of earlier releases come from a {@link FormatsFile}. Thread-safe.
  */
 public final class RecordFormats {
-    private static final String SEPARATOR = " | ";
-
     /** The maps of each machine that was opened, by its version. The oldest comes first. */
-    private final Map<String, Set<MapFormat>> versions = new LinkedHashMap<>();
+    private final Map<String, Set<StoredFormat>> versions = new LinkedHashMap<>();
+
+    /** Formats that a later version has opened beside a new one, in order to convert the map. */
+    private final Set<StoredFormat> converted = new LinkedHashSet<>();
 
     private final Set<String> mistakes = new LinkedHashSet<>();
+    private final Set<Loss> losses = new LinkedHashSet<>();
 
-    /** {@code maps} are all that one machine has created in {@code open}. */
-    synchronized void opened(String version, Set<MapFormat> maps) {
-        maps.forEach(map -> map.mistake().ifPresent(mistakes::add));
-        Set<MapFormat> previous = Set.of();
-        for (Map.Entry<String, Set<MapFormat>> each : versions.entrySet()) {
-            previous = each.getValue();
-            if (each.getKey().equals(version)) {
-                break;
-            }
+    /** A typed map that a machine has created. */
+    public record OpenedMap(String name, Codec<?> keys, Codec<?> values) {}
+
+    /** What a version does not read. Its code may convert more than a format shows, so the file can accept that. */
+    private record Loss(String version, String subject, String parts) {
+        String acceptance() {
+            return "accept for version " + version + " | " + subject + " | " + parts;
         }
-        requireReadable(previous, version, maps);
-        versions.computeIfAbsent(version, same -> new LinkedHashSet<>()).addAll(maps);
+
+        String message() {
+            return "The " + subject + " holds " + parts + ", which the new code of version " + version + " does not read.";
+        }
+    }
+
+    /** {@code maps} are all that {@code machine} has created in {@code open}. */
+    public synchronized void opened(StateMachine machine, Collection<OpenedMap> maps) {
+        String version = machine.version();
+        Set<StoredFormat> formats = new LinkedHashSet<>();
+        for (OpenedMap map : maps) {
+            Optional<MapFormat> values = MapFormat.of(machine, map.name, map.values);
+            values.flatMap(MapFormat::mistake).ifPresent(mistakes::add);
+            formats.add(StoredFormat.ofValues(map.name, values.map(MapFormat::parts).orElseGet(TreeMap::new)));
+            MapFormat.of(machine, map.name, map.keys).ifPresent(keys -> formats.add(StoredFormat.ofKeys(map.name, keys.parts())));
+        }
+        Set<StoredFormat> previous = versions.getOrDefault(version, versions.values().stream().reduce(Set.of(), (older, newer) -> newer));
+        losses.addAll(losses(previous, version, formats));
+        previous.stream()
+                .filter(old -> formats.contains(old) && !previous.containsAll(sameSubject(old, formats)))
+                .forEach(converted::add);
+        versions.computeIfAbsent(version, same -> new LinkedHashSet<>()).addAll(formats);
     }
 
     /** A version that converts a map opens it with several codecs, and one of them must read it. */
-    private void requireReadable(Set<MapFormat> previous, String version, Set<MapFormat> maps) {
-        for (MapFormat stored : previous) {
-            SortedSet<String> lost = maps.stream()
-                    .filter(each -> each.map().equals(stored.map()))
-                    .map(each -> UnreadParts.of(stored.parts(), each.parts()))
-                    .min(Comparator.comparingInt(Set::size))
-                    .orElseGet(TreeSet::new);
-            if (!lost.isEmpty()) {
-                mistakes.add(
-                        "The map '" + stored.map() + "' holds " + lost + ", which the new code of version " + version
-                                + " does not read. Keep the old name, or mark it with"
-                                + " @JsonAlias or @JsonIgnoreProperties.");
+    private List<Loss> losses(Collection<StoredFormat> previous, String version, Set<StoredFormat> formats) {
+        List<Loss> found = new ArrayList<>();
+        for (StoredFormat stored : previous) {
+            List<StoredFormat> readers = sameSubject(stored, formats);
+            if (readers.isEmpty() && isRenamed(stored, previous, formats)) {
+                found.add(new Loss(version, stored.subject(), "entries under that name"));
+            } else if (!converted.contains(stored)) {
+                readers.stream()
+                        .map(each -> each.parts().isEmpty() ? Set.<String>of() : UnreadParts.of(stored.parts(), each.parts()))
+                        .min(Comparator.comparingInt(Set::size))
+                        .filter(unread -> !unread.isEmpty())
+                        .ifPresent(unread -> found.add(new Loss(version, stored.subject(), unread.toString())));
             }
         }
+        return found;
+    }
+
+    /** A version may give up a map. But if a new map has the same format, it probably expects the old entries. */
+    private static boolean isRenamed(StoredFormat map, Collection<StoredFormat> previous, Set<StoredFormat> formats) {
+        return map.isOfValues() && formats.stream().anyMatch(each -> each.isOfValues()
+                && sameSubject(each, previous).isEmpty() && UnreadParts.of(map.parts(), each.parts()).isEmpty());
+    }
+
+    private static List<StoredFormat> sameSubject(StoredFormat format, Collection<StoredFormat> among) {
+        return among.stream().filter(each -> each.subject().equals(format.subject())).toList();
     }
 
     /**
-     * Returns the lines of the versions that are not yet among {@code recorded}.
+     * Returns the lines that the file has from now on.
      *
      * @throws AssertionError with all mistakes
      */
     public synchronized List<String> compare(List<String> recorded, Codec.@Nullable Pair<?, ?> codec) {
+        FormatsFile file = new FormatsFile(recorded);
         List<String> found = new ArrayList<>(mistakes);
-        List<String> added = new ArrayList<>();
+        found.addAll(unacceptedLosses(file));
         versions.forEach((version, maps) -> {
-            String prefix = "version " + version + SEPARATOR;
-            SortedSet<String> now = new TreeSet<>();
-            maps.forEach(map -> addLines(prefix + "map '" + map.map() + "'", map.parts(), now));
+            List<StoredFormat> formats = new ArrayList<>(maps);
             if (codec != null) {
-                addLines(prefix + "requests", codec.requests().asOf(version).describeFormat(), now);
-                addLines(prefix + "replies", codec.replies().asOf(version).describeFormat(), now);
+                formats.add(new StoredFormat("requests", codec.requests().asOf(version).describeFormat()));
+                formats.add(new StoredFormat("replies", codec.replies().asOf(version).describeFormat()));
             }
-            SortedSet<String> before = recorded.stream()
-                    .filter(line -> line.startsWith(prefix))
-                    .collect(Collectors.toCollection(TreeSet::new));
-            if (before.isEmpty()) {
-                added.addAll(now);
-            } else if (!before.equals(now)) {
+            List<String> changes = file.update(version, formats);
+            if (!changes.isEmpty()) {
                 found.add("The records of version " + version + " have changed. Mark additions with @Since, and make"
-                        + " other changes in a new version. If this version was never deployed, or its bytes are the"
-                        + " same, delete its lines from the file.");
-                before.stream().filter(line -> !now.contains(line)).forEach(line -> found.add("- " + line));
-                now.stream().filter(line -> !before.contains(line)).forEach(line -> found.add("+ " + line));
+                        + " other changes in a new version. Other keys need a map with another name. If this version"
+                        + " was never deployed, or its bytes are the same, delete its lines from the file.");
+                found.addAll(changes);
             }
         });
         if (!found.isEmpty()) {
             throw new AssertionError(String.join("\n", found));
         }
-        return added;
+        return file.text();
     }
 
-    private static void addLines(String subject, SortedMap<String, String> parts, Set<String> lines) {
-        parts.forEach((part, type) -> lines.add(String.join(SEPARATOR, subject, part, type)));
+    private List<String> unacceptedLosses(FormatsFile file) {
+        Set<Loss> all = new LinkedHashSet<>(losses);
+        // A test that begins with a new version has its predecessor only in the file.
+        versions.entrySet().stream().findFirst()
+                .filter(first -> !file.hasVersion(first.getKey()))
+                .ifPresent(first -> all.addAll(losses(file.before(first.getKey(), first.getValue()), first.getKey(), first.getValue())));
+        all.removeIf(loss -> file.hasLine(loss.acceptance()));
+        List<String> messages = new ArrayList<>();
+        for (Loss loss : all) {
+            if (file.hasFirstNotation(loss.version)) {
+                // This version has passed a weaker check, and may be deployed already.
+                LoggerFactory.getLogger(RecordFormats.class).warn("{} Check that no such data is stored.", loss.message());
+                file.addLine(loss.acceptance());
+            } else {
+                messages.add(loss.message() + " Keep the old names and types, or use @JsonAlias or @JsonIgnoreProperties"
+                        + " for a component. If nothing is lost, add this line to the file:\n" + loss.acceptance());
+            }
+        }
+        return messages;
     }
 }

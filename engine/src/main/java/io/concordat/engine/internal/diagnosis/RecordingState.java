@@ -6,11 +6,12 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.diagnosis.RecordFormats.OpenedMap;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Write;
 import io.concordat.runtime.internal.ReadableState;
 import io.concordat.runtime.internal.WatchedState;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Keyed state that notes its writes, by their keys from the root of the machine's state. */
@@ -18,10 +19,10 @@ final class RecordingState implements KeyedState, ReadableState, WatchedState {
     private final KeyedState state;
     private final Bytes scope;
     private final Map<Bytes, Write> writes;
-    private final BiConsumer<String, Codec<?>> maps;
+    private final Consumer<OpenedMap> maps;
     private @Nullable TypedMap map;
 
-    RecordingState(KeyedState state, Bytes scope, Map<Bytes, Write> writes, BiConsumer<String, Codec<?>> maps) {
+    RecordingState(KeyedState state, Bytes scope, Map<Bytes, Write> writes, Consumer<OpenedMap> maps) {
         this.state = state;
         this.scope = scope;
         this.writes = writes;
@@ -29,10 +30,10 @@ final class RecordingState implements KeyedState, ReadableState, WatchedState {
     }
 
     @Override
-    public void mapOpened(String name, Codec<?> values) {
-        maps.accept(name, values);
+    public void mapOpened(String name, Codec<?> keys, Codec<?> values) {
+        maps.accept(new OpenedMap(name, keys, values));
         if (state instanceof WatchedState watched) {
-            watched.mapOpened(name, values);
+            watched.mapOpened(name, keys, values);
         }
     }
 

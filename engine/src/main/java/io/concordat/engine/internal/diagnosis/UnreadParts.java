@@ -1,11 +1,13 @@
 package io.concordat.engine.internal.diagnosis;
 
+import io.concordat.runtime.internal.LayoutFormat;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Finds the parts of a stored format that another format does not read. Types are paired by their place in the value,
@@ -33,29 +35,39 @@ final class UnreadParts {
     }
 
     private void compareParts(String part, String successor) {
-        String description = read.get(successor);
-        if (description == null) {
-            unread.add(part);
-        } else if (!description.equals("ignored")) {
-            List<String> before = typesIn(stored.getOrDefault(part, ""));
-            List<String> now = typesIn(description);
-            // From the end, where the elements of both a List<T> and a T[] stand.
-            for (int i = 1; i <= Math.min(before.size(), now.size()); i++) {
-                compareTypes(before.get(before.size() - i), now.get(now.size() - i));
-            }
-        }
+    String before = stored.getOrDefault(part, "");
+    String now = read.get(successor);
+    boolean readable = LayoutFormat.isPart(part) ? LayoutFormat.keeps(read, part, before) : now != null && isReadable(before, now);
+    if (!readable) {
+        unread.add(now == null ? part : part + " (was " + before + ", is " + now + ")");
     }
+}
 
-    private void compareTypes(String type, String successor) {
-        if (compared.add(List.of(type, successor))) {
-            stored.keySet().stream()
-                    .filter(part -> part.startsWith(type + "."))
-                    .forEach(part -> compareParts(part, successor + part.substring(type.length())));
-        }
+private boolean isReadable(String before, String now) {
+    if (before.equals("ignored") || now.equals("ignored")) {
+        return true;
     }
+    if (before.startsWith("constant ") || now.startsWith("constant ")) {
+        // Values hold the name of a constant, so its position may change.
+        return Stream.of(before, now).allMatch(each -> each.matches("(constant|alias) .*"));
+    }
+    return compareTypes(typeIn(before), typeIn(now));
+}
 
-    /** The words of a description such as {@code alias Map<Kind, Job>}. One that names no record has no parts. */
-    private static List<String> typesIn(String description) {
-        return List.of(description.split("[<>\\[\\], ]+"));
+/** False if the types themselves do not fit. A type that has parts is judged by those. */
+private boolean compareTypes(DescribedType type, DescribedType successor) {
+    List<String> parts = stored.keySet().stream().filter(part -> part.startsWith(type.name() + ".")).toList();
+    if (compared.add(List.of(type.name(), successor.name()))) {
+        parts.forEach(part -> compareParts(part, successor.name() + part.substring(type.name().length())));
     }
+    boolean fits = !parts.isEmpty() || successor.reads(type);
+    for (int i = 0; fits && i < Math.min(type.arguments().size(), successor.arguments().size()); i++) {
+        fits = compareTypes(type.arguments().get(i), successor.arguments().get(i));
+    }
+    return fits;
+}
+
+private static DescribedType typeIn(String description) {
+    return DescribedType.parse(description.replaceFirst("^(alias|case) ", ""));
+}
 }

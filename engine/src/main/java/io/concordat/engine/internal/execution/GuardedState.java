@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls calls, StateMachine owner)
         implements KeyedState, WatchedState {
     @Override
-    public void mapOpened(String name, Codec<?> values) {
+    public void mapOpened(String name, Codec<?> keys, Codec<?> values) {
         MapFormat.of(owner, name, values).flatMap(MapFormat::mistake).ifPresent(calls::warn);
     }
 

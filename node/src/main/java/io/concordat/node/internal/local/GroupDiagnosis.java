@@ -11,11 +11,11 @@ import io.concordat.engine.internal.diagnosis.Printable;
 import io.concordat.engine.internal.diagnosis.RecordFormats;
 import io.concordat.engine.internal.diagnosis.WriteComparison;
 import io.concordat.node.TestCluster;
+import io.concordat.runtime.internal.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** What the state machines of one group of a {@link TestCluster} have done wrong. Thread-safe. */
 public final class GroupDiagnosis {
@@ -76,10 +77,14 @@ public final class GroupDiagnosis {
 
     /** As {@link TestCluster#assertCompatibleRecords}. */
     public void assertCompatibleRecords(Path file) throws IOException {
-        List<String> lines = new ArrayList<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
-        if (lines.addAll(formats.compare(lines, codec))) {
-            Files.write(file, lines);
-        }
+        List<String> recorded = Files.exists(file) ? SavedText.decode(Files.readAllBytes(file)).lines().toList() : List.of();
+List<String> lines = formats.compare(recorded, codec);
+if (lines.equals(recorded)) { return; }
+if (recorded.isEmpty() || Files.isWritable(file)) {
+Files.write(file, lines);
+} else {
+LoggerFactory.getLogger(GroupDiagnosis.class).warn("{} is read-only and lacks some formats. Run this test where it can add them.", file);
+}
     }
 
     private synchronized void failed(FailedCall call) {
