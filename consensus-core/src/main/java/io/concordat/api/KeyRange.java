@@ -10,19 +10,21 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code KeyRange.prefix("order/").after(lastSeen).limit(100)}</pre>
  */
 public final class KeyRange {
-    private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null, Long.MAX_VALUE, false);
+    private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null, Long.MAX_VALUE, false, false);
     private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
     private final Bytes start;
     private final @Nullable Bytes end;
     private final long limit;
     private final boolean reversed;
+private final boolean boundedByText;
 
-    private KeyRange(Bytes start, @Nullable Bytes end, long limit, boolean reversed) {
+    private KeyRange(Bytes start, @Nullable Bytes end, long limit, boolean reversed, boolean boundedByText) {
         this.start = start;
         this.end = end;
         this.limit = limit;
         this.reversed = reversed;
+this.boundedByText = boundedByText;
     }
 
     public static KeyRange all() {
@@ -31,11 +33,11 @@ public final class KeyRange {
 
     /** The keys that begin with {@code prefix}. */
     public static KeyRange prefix(Bytes prefix) {
-        return new KeyRange(prefix, above(prefix), Long.MAX_VALUE, false);
+        return new KeyRange(prefix, above(prefix), Long.MAX_VALUE, false, false);
     }
 
     public static KeyRange prefix(String prefix) {
-        return prefix(Bytes.utf8(prefix));
+        return prefix(Bytes.utf8(prefix)).boundedBy(prefix);
     }
 
     /** The least key above all that begin with {@code prefix}; null if there is none. */
@@ -54,11 +56,11 @@ public final class KeyRange {
 
     /** Without the keys below {@code key}. */
     public KeyRange from(Bytes key) {
-        return key.compareTo(start) > 0 ? new KeyRange(key, end, limit, reversed) : this;
+        return key.compareTo(start) > 0 ? new KeyRange(key, end, limit, reversed, boundedByText) : this;
     }
 
     public KeyRange from(String key) {
-        return from(Bytes.utf8(key));
+        return from(Bytes.utf8(key)).boundedBy(key);
     }
 
     /** Without {@code key} and those below it. */
@@ -67,16 +69,16 @@ public final class KeyRange {
     }
 
     public KeyRange after(String key) {
-        return after(Bytes.utf8(key));
+        return after(Bytes.utf8(key)).boundedBy(key);
     }
 
     /** Without {@code key} and those above it. */
     public KeyRange before(Bytes key) {
-        return isBelowEnd(key) ? new KeyRange(start, key, limit, reversed) : this;
+        return isBelowEnd(key) ? new KeyRange(start, key, limit, reversed, boundedByText) : this;
     }
 
     public KeyRange before(String key) {
-        return before(Bytes.utf8(key));
+        return before(Bytes.utf8(key)).boundedBy(key);
     }
 
     /** Without the keys above {@code key}. */
@@ -85,7 +87,7 @@ public final class KeyRange {
     }
 
     public KeyRange through(String key) {
-        return through(Bytes.utf8(key));
+        return through(Bytes.utf8(key)).boundedBy(key);
     }
 
     /** Only the first {@code most} keys, in the order of reading. */
@@ -93,18 +95,18 @@ public final class KeyRange {
         if (most < 0) {
             throw new IllegalArgumentException("a limit cannot be negative: " + most);
         }
-        return new KeyRange(start, end, Math.min(limit, most), reversed);
+        return new KeyRange(start, end, Math.min(limit, most), reversed, boundedByText);
     }
 
     /** The same bounds, read in the opposite order. */
     public KeyRange reversed() {
-        return new KeyRange(start, end, limit, !reversed);
+        return new KeyRange(start, end, limit, !reversed, boundedByText);
     }
 
     /** The same range of the keys that have {@code prefix} in front. */
     public KeyRange under(Bytes prefix) {
         return new KeyRange(
-                Bytes.concat(prefix, start), end == null ? above(prefix) : Bytes.concat(prefix, end), limit, reversed);
+                Bytes.concat(prefix, start), end == null ? above(prefix) : Bytes.concat(prefix, end), limit, reversed, boundedByText);
     }
 
     /** The least key that may belong to the range. */
@@ -127,7 +129,14 @@ public final class KeyRange {
         return reversed;
     }
 
-    boolean isBelowEnd(Bytes key) {
+    /** A text with a zero is probably an encoded key that a program has passed around as text. */
+private KeyRange boundedBy(String text) {
+return text.isEmpty() || text.indexOf('\0') >= 0 ? this : new KeyRange(start, end, limit, reversed, true);
+}
+
+boolean isBoundedByText() { return boundedByText; }
+
+boolean isBelowEnd(Bytes key) {
         return end == null || key.compareTo(end) < 0;
     }
 

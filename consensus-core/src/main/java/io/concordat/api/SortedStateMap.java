@@ -2,12 +2,14 @@ package io.concordat.api;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.ReadableState;
 import io.concordat.runtime.internal.WatchedState;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class SortedStateMap<K, V> {
-    private final KeyedState state;
+    private static final AtomicBoolean WARNED_OF_TEXT = new AtomicBoolean();
+
+private final KeyedState state;
+private final String name;
     private final Codec<K> keys;
     private final CheckedCodec<V> values;
 
@@ -30,7 +35,8 @@ public final class SortedStateMap<K, V> {
         Bytes prefix = Bytes.utf8(name);
         // The length separates this map from one whose name starts with the same letters.
         this.state = state.scoped(Bytes.concat(Bytes.wrap(new byte[] {(byte) prefix.length()}), prefix));
-        this.keys = keys;
+        this.name = name;
+this.keys = keys;
         this.values = new CheckedCodec<>(values, "the map '" + name + "'");
         if (prefix.isEmpty() || prefix.length() > 127) {
             throw new IllegalArgumentException("a map's name has 1 to 127 bytes, not '" + name + "'");
@@ -69,7 +75,8 @@ public final class SortedStateMap<K, V> {
 
     /** Visits the keys of the range. The visitor may write to the map; the visit does not see that. */
     public void forEach(KeyRange range, BiConsumer<K, V> visitor) {
-        state.scan(range, (bytes, value) -> {
+        checkBounds(range);
+state.scan(range, (bytes, value) -> {
             K key = decodeKey(bytes);
             visitor.accept(key, decodeValue(key, value));
             return true;
@@ -91,8 +98,18 @@ public final class SortedStateMap<K, V> {
 
     /** How many keys the range has. Nothing is decoded. */
     public long count(KeyRange range) {
-        return state.count(range);
+        checkBounds(range);
+return state.count(range);
     }
+
+private void checkBounds(KeyRange range) {
+if (range.isBoundedByText() && keys instanceof KeyCodec<K> typed && !typed.acceptsTextBounds()) {
+String mistake = "A range with a text as its bound selects the wrong entries of the map '" + name
+ + "', whose keys are encoded. Use map.key(...) as the bound, or prefix(...) of the key codec.";
+if (state instanceof WatchedState watched) { watched.misused(mistake); }
+else if (!WARNED_OF_TEXT.getAndSet(true)) { Logs.of(SortedStateMap.class).warn(mistake); }
+}
+}
 
     private K decodeKey(Bytes bytes) {
         try {

@@ -23,6 +23,9 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
     }
 
     @Override
+public void misused(String mistake) { calls.refuseOrWarn(mistake); }
+
+@Override
     public KeyedState ownedBy(StateMachine service) {
         return new GuardedState(state, takesWrite, calls, service);
     }
