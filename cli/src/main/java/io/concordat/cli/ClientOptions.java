@@ -5,7 +5,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.cli.internal.Arguments;
-import io.concordat.cli.internal.MemberArgument;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterChanges;
 import io.concordat.client.ServiceContext;
@@ -30,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.ToIntBiFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -152,7 +152,7 @@ public final class ClientOptions {
     }
 
     /** The number of a voter or learner. It may have been added, or have got its name, since the last command. */
-    public int member(ClusterConnection connection, String member) {
+    public int member(ClusterConnection connection, String member, ToIntBiFunction<String, EpochHistory> number) {
         EpochHistory history = connection.client().history();
         boolean known = MemberNames.isNumber(member)
                 && history.roster().member(Integer.parseInt(member)).isPresent();
@@ -162,7 +162,7 @@ public final class ClientOptions {
                 history = first.client().history();
             }
         }
-        int node = MemberArgument.number(member, history);
+        int node = number.applyAsInt(member, history);
         if (history.roster().member(node).isEmpty()) {
             throw CommandFailed.usage(
                     "there is no node " + member + " in the cluster",

@@ -27,6 +27,7 @@ import io.concordat.cli.cluster.PrepareCommand;
 import io.concordat.cli.cluster.StatusCommand;
 import io.concordat.cli.cluster.StatusCommand.HealthCommand;
 import io.concordat.cli.internal.Arguments;
+import io.concordat.cli.internal.DoubtfulArguments;
 import io.concordat.cli.internal.PathArguments;
 import io.concordat.cli.internal.StandardOutput;
 import io.concordat.cli.lock.LockCommands;
@@ -219,7 +220,8 @@ public final class Main implements Runnable {
     private static int execute(ParseResult parsed) {
         ParseResult command = parsed.subcommand();
         if (command == null || !command.hasSubcommand() || command.matchedArgs().isEmpty()) {
-            return new CommandLine.RunLast().execute(parsed);
+            DoubtfulArguments.note(parsed);
+return new CommandLine.RunLast().execute(parsed);
         }
         List<String> args = new ArrayList<>(parsed.originalArgs());
         String subcommand = command.subcommand().commandSpec().name();

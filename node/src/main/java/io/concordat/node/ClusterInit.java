@@ -214,7 +214,7 @@ public record ClusterInit(
                     "base port " + basePort + " leaves no room for the ports of all nodes",
                     "a port from 1 to " + (65_535 - 10 * nodes));
         }
-        InitialSettings.requireHostsWithoutPorts(settingsOf(ConfigKey.Scope.NODE), "--base-port");
+        InitialSettings.checkNewNode(settingsOf(ConfigKey.Scope.NODE), "--base-port");
         if (settingsOf(ConfigKey.Scope.CLUSTER).containsKey(RestoreFloor.KEY)) {
             throw ConfigRefused.usage(RestoreFloor.KEY + " cannot be set", "--floor of restore or recover");
         }

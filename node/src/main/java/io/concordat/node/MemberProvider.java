@@ -3,6 +3,7 @@ package io.concordat.node;
 import io.concordat.NodeProvider;
 import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
+import io.concordat.change.internal.ReplaySettings;
 import io.concordat.config.Settings;
 import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.internal.execution.MachineFailure;
@@ -61,6 +62,7 @@ public final class MemberProvider implements NodeProvider {
             throws StartRefused {
         try {
             ConfigKeys.checkAlone(settings);
+ReplaySettings.mistake(Settings.of(settings), machines::containsKey).ifPresent(LoggerFactory.getLogger(MemberProvider.class)::warn);
             if (home == null && settings.containsKey("log.store")) {
                 LoggerFactory.getLogger(MemberProvider.class)
                         .warn("log.store has no effect in memory. Use Concordat.node(directory) to keep the data.");

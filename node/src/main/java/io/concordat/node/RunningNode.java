@@ -7,8 +7,11 @@ import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.MemberNames;
+import io.concordat.change.internal.NamesInSettings;
+import io.concordat.change.internal.ReplaySettings;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.internal.Futures;
 import io.concordat.config.Membership;
@@ -289,8 +292,12 @@ public final class RunningNode extends HostedNode {
     }
 
     private void warnOfSettings() {
-        List<String> warnings = IneffectiveSettings.warnings(
-                epochs.newest().settings(), directory.own().settings());
+        Settings agreed = epochs.newest().settings();
+Settings own = directory.own().settings();
+List<String> groups = epochs.newest().groups().stream().map(GroupDefinition::name).toList();
+List<String> warnings = new ArrayList<>(IneffectiveSettings.warnings(agreed, own));
+warnings.addAll(NamesInSettings.warnings(agreed, epochs.known().roster().members(), groups));
+ReplaySettings.mistake(own, groups::contains).ifPresent(warnings::add);
         warnings.stream().filter(line -> !loggedWarnings.contains(line)).forEach(LOG::warn);
         loggedWarnings = warnings;
     }

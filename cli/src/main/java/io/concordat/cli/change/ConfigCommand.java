@@ -2,7 +2,9 @@ package io.concordat.cli.change;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.NamesInSettings;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
@@ -178,7 +180,11 @@ public final class ConfigCommand {
     }
 
     private static Configuration report(ClusterFile first, Configuration now, List<String> keys, Output output) {
-        Map<String, String> agreed = agreed(first.at(now));
+        List<String> groups = now.groups().stream().map(GroupDefinition::name).toList();
+NamesInSettings.warnings(now.settings(), now.roster().members(), groups).stream()
+.filter(warning -> keys.stream().anyMatch(warning::contains))
+.forEach(warning -> Output.say("note: " + warning));
+Map<String, String> agreed = agreed(first.at(now));
         for (String key : keys) {
             String value = agreed.getOrDefault(key, ConfigKeys.named(key).otherwise());
             output.line(

@@ -169,7 +169,7 @@ public final class MemberCommands {
             // When the command is repeated, the name has passed on already.
             int node = named != with || member.equals(learner)
                     ? named
-                    : MemberNames.newest(admin.history(), old -> old.name().equals(member) && old.node() != with)
+                    : MemberNames.newest(admin.history(), old -> old.name().equals(MemberArgument.name(member)) && old.node() != with)
                             .map(ClusterMember::node)
                             .orElse(named);
             Configuration now = removing(admin, node, options, () -> admin.replace(node, with));
@@ -268,9 +268,7 @@ public final class MemberCommands {
 
     /** A name may have passed to another node since the last command. */
     private static int number(ConcordatAdmin admin, String member) {
-        if (!MemberNames.isNumber(member)) {
-            admin.configuration();
-        }
+        admin.configuration();
         return MemberArgument.number(member, admin.history());
     }
 

@@ -51,7 +51,7 @@ public final class AdminCommands {
                 @Mixin ClientOptions target,
                 @Mixin Output output) {
             Map<String, Map<String, Object>> led = administer(target, (connection, administration) -> {
-                int node = member == null ? 0 : target.member(connection, member);
+                int node = member == null ? 0 : target.member(connection, member, MemberArgument::number);
                 Administration.Leadership now = ClientOptions.await(
                         administration.transferLeadership(node, target.timeout()), target.timeout());
                 return named(Json.object("leader", now.leader(), "term", now.term()), connection, now.leader());

@@ -176,7 +176,7 @@ public final class ClusterCommand {
         String member = only == null ? location.memberInsteadOfDirectory() : only;
         NodeProcesses processes = location.processes();
         EpochHistory history = processes.history();
-        Integer node = member == null ? null : MemberArgument.number(member, history);
+        Integer node = member == null ? null : MemberArgument.numberToRead(member, history);
         if (node != null && !processes.nodes().contains(node)) {
             throw CommandFailed.usage("there is no node " + node + " in this directory", "one of " + processes.nodes());
         }
@@ -228,7 +228,7 @@ public final class ClusterCommand {
                 return null;
             }
             String member = argument.toString();
-            if (!MemberNames.isNumber(member) && !isNameOfMember(member)) {
+            if (!MemberArgument.isEvident(member) && !isNameOfMember(member)) {
                 return null;
             }
             argument = null;

@@ -6,6 +6,7 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand.ClientCommand;
 import io.concordat.cli.internal.Arguments;
+import io.concordat.cli.internal.DoubtfulArguments;
 import io.concordat.error.ErrorCode;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.services.lock.HeldLock;
@@ -18,12 +19,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Runs a command under a lock. */
 abstract class LockRun extends ClientCommand {
@@ -73,8 +77,11 @@ abstract class LockRun extends ClientCommand {
     @Mixin
     private LockCalls.LockMode mode = new LockCalls.LockMode();
 
-    @Override
-    public Integer call() throws InterruptedException {
+    @Spec
+private @Nullable CommandSpec spec;
+
+@Override
+    public Integer call() throws InterruptedException, IOException {
         if (arguments.size() < 2) {
             throw CommandFailed.usage("a lock and a command are needed", "concordat lock run NAME -- COMMAND");
         }
@@ -90,7 +97,9 @@ abstract class LockRun extends ClientCommand {
         if (ttl.toMillis() < 500) {
             throw CommandFailed.usage("a lease of " + ttl.toMillis() + " ms cannot be kept", "--ttl 500ms or more");
         }
-        LockOptions options = LockOptions.ofTtl(ttl)
+        DoubtfulArguments.noteInvisibleEnd(arguments.get(0));
+MistakenVerb.check(Objects.requireNonNull(spec).commandLine(), arguments);
+LockOptions options = LockOptions.ofTtl(ttl)
                 .withRenewal(ttl.dividedBy(4), 10, Duration.ofMillis(100))
                 .withTimeout(target.timeout());
         try (ClusterConnection connection = target.connect();

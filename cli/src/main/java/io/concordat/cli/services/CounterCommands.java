@@ -4,6 +4,8 @@ import io.concordat.bytes.Bytes;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
+import io.concordat.cli.internal.DoubtfulArguments;
+import io.concordat.cli.internal.MemberArgument;
 import io.concordat.cli.proof.WriteOptions;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
@@ -48,7 +50,7 @@ public final class CounterCommands {
             @Mixin ClientOptions target,
             @Mixin Output output) {
         try (ClusterConnection connection = target.connect()) {
-            int node = from == null ? 0 : target.member(connection, from);
+            int node = from == null ? 0 : target.member(connection, from, MemberArgument::numberToRead);
             CounterClient counters = CounterClient.mounted(target.reader(connection, node));
             CounterResult result = ClientOptions.await(counters.get(name), target.timeout());
             if (result instanceof CounterResult.Unknown unknown) {
@@ -132,7 +134,8 @@ public final class CounterCommands {
                     String prefix,
             @Mixin ClientOptions target,
             @Mixin Output output) {
-        try (ClusterConnection connection = target.connect()) {
+        DoubtfulArguments.noteStar(prefix);
+try (ClusterConnection connection = target.connect()) {
             CounterClient counters = CounterClient.mounted(target.reader(connection, 0));
             Bytes after = Bytes.EMPTY;
             CounterList page;

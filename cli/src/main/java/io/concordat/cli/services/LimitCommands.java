@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
+import io.concordat.cli.internal.DoubtfulArguments;
 import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
@@ -138,7 +139,8 @@ public final class LimitCommands {
             @Parameters(paramLabel = "PREFIX", arity = "0..1", defaultValue = "") String prefix,
             @Mixin ClientOptions target,
             @Mixin Output output) {
-        List<Map<String, Object>> rows = new ArrayList<>();
+        DoubtfulArguments.noteStar(prefix);
+List<Map<String, Object>> rows = new ArrayList<>();
         try (ClusterConnection connection = target.connect()) {
             LimiterClient limiter = LimiterClient.mounted(target.readerOfThePresent(connection));
             Bytes after = Bytes.EMPTY;

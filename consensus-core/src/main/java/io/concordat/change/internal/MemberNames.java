@@ -1,6 +1,7 @@
 package io.concordat.change.internal;
 
 import io.concordat.change.ClusterMember;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -38,7 +39,15 @@ public final class MemberNames {
         return newest(history, member -> !name.isEmpty() && member.name().equals(name));
     }
 
-    /** Digits always mean a number, although a peer may have such a name. */
+    /** Settings and files read digits as a number. A warning if {@code text} is also the name of another member. */
+public static Optional<String> misreadAsNumber(String source, String text, List<ClusterMember> members) {
+return members.stream()
+.filter(member -> isNumber(text) && member.name().equals(text) && member.node() != Integer.parseInt(text))
+.findFirst()
+.map(member -> "In " + source + ", " + text + " is the number of a member. For the member with the name '" + text + "', write " + member.node() + ".");
+}
+
+/** A peer may also have such a name. */
     public static boolean isNumber(String text) {
         return text.matches("[+-]?\\d{1,9}");
     }

@@ -9,6 +9,8 @@ import io.concordat.client.ServiceContext;
 import io.concordat.client.internal.CloseHooks;
 import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.internal.Logs;
+import io.concordat.runtime.internal.SavedText;
 import io.concordat.services.ServiceCatalog.LockProvider;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.lock.LockMessages.LockOwner;
@@ -22,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,7 @@ public final class LockClient implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(1_500);
 
     private final ClusterClient cluster;
+private final AtomicBoolean warnedOfName = new AtomicBoolean();
     private final LockOptions options;
     private final ServiceContext context;
     private final Map<ThreadLock.Holder, Deque<HeldLock>> threadHolds = new ConcurrentHashMap<>();
@@ -187,6 +191,9 @@ public final class LockClient implements AutoCloseable {
 
     /** The result is completed by the client's own threads, so users must not attach callbacks to it. */
     private CompletableFuture<HeldLock> start(LockRequest request) {
+if (SavedText.hasInvisibleEnd(request.name()) && !warnedOfName.getAndSet(true)) {
+Logs.of(LockClient.class).warn("The lock {}", SavedText.describeInvisibleEnd(request.name()));
+}
         LockOwner owner = LockOwner.self(request.owner() == null ? newOwner() : request.owner());
         CompletableFuture<HeldLock> result = new CompletableFuture<>();
         attempt(request, owner, cluster.runtime().clock().monotonicNanos(), result, true);

@@ -122,7 +122,10 @@ public final class EpochFiles {
                             new HostAddress(at.host(), at.peerPort()),
                             new HostAddress(member.host(), member.peerPort())));
         }
-        List<String> unused = overrides.unused(known.roster().members());
+        for (String entry : overrides.entries().keySet()) {
+MemberNames.misreadAsNumber(AddressOverrides.NAME, entry, known.roster().members()).ifPresent(LOG::warn);
+}
+List<String> unused = overrides.unused(known.roster().members());
         if (!unused.isEmpty()) {
             LOG.warn("{} lists {}, but no member has such a number or name.", AddressOverrides.NAME, unused);
         }

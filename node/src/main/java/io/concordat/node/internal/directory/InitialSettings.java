@@ -1,6 +1,7 @@
 package io.concordat.node.internal.directory;
 
 import io.concordat.change.internal.FrameLimits;
+import io.concordat.change.internal.ReplaySettings;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile.GroupEntry;
@@ -62,9 +63,10 @@ public record InitialSettings(List<GroupEntry> groups, Settings agreed) {
         return own;
     }
 
-    /** {@code port} says where the port of a node is given instead. Throws {@link ConfigRefused}. */
-    public static void requireHostsWithoutPorts(Map<String, String> own, String port) {
-        for (String key : List.of("listen", "http.listen")) {
+    /** {@code port} says where the port of a node is given. Throws {@link ConfigRefused}. */
+    public static void checkNewNode(Map<String, String> own, String port) {
+        ReplaySettings.mistake(Settings.of(own), group -> true).ifPresent(mistake -> { throw ConfigRefused.usage(mistake, ""); });
+for (String key : List.of("listen", "http.listen")) {
             String address = own.get(key);
             if (address != null && HostAddress.parse(address, -1).port() >= 0) {
                 throw ConfigRefused.usage(key + " = '" + address + "' has a port", "a host alone, and " + port);

@@ -21,6 +21,7 @@ import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.files.HostAddress;
 import io.concordat.files.NodeFile;
 import io.concordat.files.TlsSettings;
 import io.concordat.memory.internal.HeapDemand;
@@ -53,6 +54,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** The files of a node with ports, and the disk and the transport that they describe. */
 public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
@@ -221,4 +223,14 @@ public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
     public static int httpPort(int peerPort) {
         return peerPort + 2;
     }
+
+/** The address that a program gives counts only when the directory is created. */
+public void warnUnlessAt(HostAddress given) {
+ClusterMember self = self(epochs().known());
+HostAddress address = new HostAddress(self.host(), self.peerPort());
+if (!address.equals(given)) {
+LoggerFactory.getLogger(NodeDirectory.class).warn("This node was given the address {}, but its cluster has it at {}. It uses that address until"
+ + " it is moved, with `concordat member move` or in addresses.toml.", given, address);
+}
+}
 }

@@ -1,13 +1,11 @@
 package io.concordat.node.internal.forming;
 
 import io.concordat.api.StateMachine;
-import io.concordat.change.ClusterMember;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
-import io.concordat.files.HostAddress;
 import io.concordat.files.NodeFile;
 import io.concordat.node.internal.directory.EpochFiles;
 import io.concordat.node.internal.directory.NodeDirectory;
@@ -90,13 +88,6 @@ public record MemberStart(
                             + " `concordat config set`.",
                     ignored);
         }
-        ClusterMember self = directory.self(epochs.known());
-        HostAddress address = new HostAddress(self.host(), self.peerPort());
-        if (!address.equals(plan.self().address())) {
-            LOG.warn(
-                    "This node was given as {}, but its cluster has it at {}. It uses that address until it is moved.",
-                    plan.self(),
-                    address);
-        }
+        directory.warnUnlessAt(plan.self().address());
     }
 }

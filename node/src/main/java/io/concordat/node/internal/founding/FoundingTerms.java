@@ -130,7 +130,7 @@ public final class FoundingTerms {
     }
 
     private void checkSettings() {
-        InitialSettings.requireHostsWithoutPorts(own, "the port in the founder's line");
+        InitialSettings.checkNewNode(own, "the port in the founder's line");
         Settings chosen = Settings.of(agreed);
         if (!chosen.flag("tls", true) || !chosen.flag("signatures", true)) {
             throw ConfigRefused.usage(

@@ -17,6 +17,7 @@ import io.concordat.memory.internal.HeapDemand;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.directory.EpochFiles;
 import io.concordat.node.internal.directory.NewHome;
+import io.concordat.node.internal.directory.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +59,7 @@ public final class SingleMemberPorts {
         }
         SingleMemberFile.delete(home);
         requireInForce(home, agreed);
+NodeDirectory.read(home, NodeFile.read(home).with(own)).warnUnlessAt(at);
         return own;
     }
 
