@@ -83,7 +83,11 @@ final class ModelChoice {
         if (only("read", "transfer") && (names.contains("transfer") || readsBalances())) {
             return "bank";
         }
-        if (only("read", "write", "cas")) {
+        if (only("read") && !hasInitial && results().anyMatch(Collection.class::isInstance)) {
+throw new MalformedHistoryException("the history has only reads of collections, which fit several models;"
+ + " give --model set, --model broadcast or --model register");
+}
+if (only("read", "write", "cas")) {
             return names.contains("cas") ? "cas-register" : "register";
         }
         if (only("broadcast", "read")) {

@@ -91,7 +91,8 @@ final class JsonEvents {
             } else if (EventCollector.FIELDS.contains(name)) {
                 fields.put(name, value());
             } else {
-                in.skipChildren();
+                if (EventCollector.isMisspelled(name)) { fields.put(name, null); }
+in.skipChildren();
             }
         }
         if (events.isOfClient(fields)) {

@@ -193,7 +193,10 @@ class InterpretationTest {
 
     @ParameterizedTest
     @CsvSource({
-        "{:history []}, expected an event with :process",
+        "{:process 0 :type :invoke :f :add :Value 1}, expected the key \"value\"",
+"'{\"process\":0,\"type\":\"invoke\",\"f\":\"add\",\"Key\":1}', expected the key \"key\"",
+"{:process 0 :type :invoke :f :write :val 1} {:process 0 :type :ok :f :write}, no event has the key",
+"{:history []}, expected an event with :process",
         "Running {:process 0 :type :invoke :f :read}, no other text before the events",
         "{:process 0 :type :invoke :f :add :value 0.5} {:process 0 :type :ok :f :add}, expected an integer"
     })
@@ -306,6 +309,7 @@ class InterpretationTest {
             textBlock =
                     """
             --model fifo-queue or --model stack | add; 1; 1 / remove; nil; 1
+            --model set, --model broadcast      | read; nil; [] / read; nil; []
             a semaphore; give --initial         | acquire; 1; 1 / acquire; 2; 2
             a limiter; give --initial           | take; 1; {:allowed true}
             a bounded-counter; give --initial   | add; 1; :refused
