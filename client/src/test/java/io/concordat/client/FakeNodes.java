@@ -33,6 +33,8 @@ final class FakeNodes implements ClientDialer {
     final Set<Integer> down = new TreeSet<>();
     final List<Integer> dialled = new ArrayList<>();
     String rejection = "";
+
+String rejectionText = "rejected";
     boolean opens = true;
     long handshakeNanos = LATENCY;
 
@@ -168,7 +170,7 @@ final class FakeNodes implements ClientDialer {
             if (down.contains(node)) {
                 listener.closed("CONNECTION_LOST", "no such node");
             } else if (!rejection.isEmpty()) {
-                listener.closed(rejection, "rejected");
+                listener.closed(rejection, rejectionText);
             } else {
                 Wire wire = new Wire(node, listener);
                 wires.add(wire);

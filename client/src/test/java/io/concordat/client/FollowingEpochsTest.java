@@ -13,11 +13,13 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
+import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.transport.Frame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -259,6 +261,19 @@ class FollowingEpochsTest {
     }
 
     @Test
+void unknownKeysAtAllAddressesAreBlamedOnAnotherCluster() {
+nodes = new ChangingNodes("raft", 3);
+nodes.network.rejection = "WRONG_IDENTITY";
+nodes.network.rejectionText = UnexpectedKey.message(Set.of(Bytes.utf8("old")), Bytes.utf8("new"));
+
+CompletableFuture<Outcome> outcome = nodes.client().query(Bytes.utf8("q"), LONG);
+nodes.run(Duration.ofMillis(200));
+
+assertRefused(outcome, "WRONG_IDENTITY");
+assertThat(outcome.join().toString()).contains("another cluster").doesNotContain("revoked", "addresses.toml");
+}
+
+@Test
     void aTransferUnderPbftSaysWhyTheMembersRefuseTheConnection() {
         nodes = new ChangingNodes("pbft", 4);
         nodes.network.rejection = "WRONG_IDENTITY";

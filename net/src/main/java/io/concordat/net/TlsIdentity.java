@@ -2,6 +2,7 @@ package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.error.internal.Advice;
+import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.net.internal.certificate.Authorities;
 import io.concordat.net.internal.certificate.JdkKeyCertificate;
 import io.concordat.net.internal.certificate.SoleIdentity;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -202,9 +202,7 @@ public final class TlsIdentity {
                 throw refused(chain, "expected an Ed25519 key");
             }
             if (expected != null && !expected.contains(key.get())) {
-                String keys = expected.stream().map(Bytes::toHex).sorted().collect(Collectors.joining(" or "));
-                throw refused(
-                        chain, "expected key " + keys + ", found " + key.get().toHex());
+                throw refused(chain, UnexpectedKey.message(expected, key.get()));
             }
         }
 

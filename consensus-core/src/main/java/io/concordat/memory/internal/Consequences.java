@@ -29,7 +29,8 @@ public record Consequences(List<String> limits, List<String> warnings) {
     private static final long LARGEST_SNAPSHOT = 24L << 30;
 
     /**
-     * Compared with a new cluster that has only default settings.
+     * Compared with a new cluster that has only default settings. If no size was chosen, no limit has changed for the
+     * user, who only learns how the groups share the heap.
      *
      * @param chosen keys of the cluster and of its nodes
      * @param own the keys that each node gets
@@ -40,6 +41,10 @@ public record Consequences(List<String> limits, List<String> warnings) {
         Settings next = overlaid(planned.agreed(), own.values());
         SortedMap<String, String> limits = differences(FirstLimits.LARGE_COMMANDS, next, etcdGroups);
         limits.keySet().removeAll(chosen.values().keySet());
+if (chosen.values().keySet().stream().noneMatch(Consequences::isSize)) {
+limits.keySet().removeIf(limit -> !limit.equals(STATE.key));
+limits.replaceAll((limit, change) -> "Each of the " + planned.groups() + " groups has room for " + ByteSizes.exact(STATE.in(next)) + " of state (" + limit + ").");
+}
         List<String> warnings = new ArrayList<>(beyondSnapshots(Settings.NONE, next));
         FirstLimits first = new FirstLimits(chosen, planned.groups());
         if (first.stateDisplacesCommands(own)) {
@@ -51,7 +56,11 @@ public record Consequences(List<String> limits, List<String> warnings) {
         return new Consequences(List.copyOf(limits.values()), warnings);
     }
 
-    /** Of a change or a restore, without regard to the members. */
+    private static boolean isSize(String key) {
+return List.of(CommandLimits.KEY, GroupLimits.BY_GROUP, EtcdQuota.KEY).contains(key) || Stream.of(MemorySetting.values()).anyMatch(size -> size.key.equals(key));
+}
+
+/** Of a change or a restore, without regard to the members. */
     public static Consequences between(Configuration present, Configuration next) {
         return between(present.settings(), next.settings(), etcdGroups(next));
     }

@@ -38,6 +38,7 @@ import io.concordat.client.internal.session.SessionCore;
 import io.concordat.client.internal.session.SessionTable;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
+import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.runtime.internal.CallFuture;
 import io.concordat.transport.wire.ClientWire.StatusReply;
@@ -571,7 +572,7 @@ public final class ClientCore {
                 endUnlessLimitsChanged(first);
                 return;
             }
-            boolean revocable = known != null && first.code == ErrorCode.WRONG_IDENTITY && !Advice.isIn(first.message);
+            boolean revocable = known != null && first.code == ErrorCode.WRONG_IDENTITY && !Advice.isIn(first.message) && !UnexpectedKey.isIn(first.message);
             String cause = revocable ? "; if this client's key was revoked, ask an administrator for a new one" : "";
             endAll(first.code, context.errors.withAdvice(first.message + cause));
         }

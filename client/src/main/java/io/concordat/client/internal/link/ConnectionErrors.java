@@ -5,11 +5,12 @@ import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
+import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.runtime.HostRuntime.Clock;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -156,11 +157,9 @@ public final class ConnectionErrors {
     }
 
     public String withAdvice(String message) {
-        if (allRefusedWith(ErrorCode.WRONG_CLUSTER)) {
-            return Advice.with(
-                    message,
-                    "Use the directory of the cluster that runs at these addresses;"
-                            + " after a restore or a recovery it has a new cluster.toml.");
+        if (allRefusedWith(ErrorCode.WRONG_CLUSTER) || (allFailed() && allRefusals(this::isOfAnotherCluster))) {
+return Advice.with(message, "It seems that another cluster runs at these addresses. Connect again with its directory;"
+ + " after init, a restore or a recovery it has a new cluster.toml.");
         }
         if (allRefusedWith(ErrorCode.WRONG_CONFIGURATION)
                 || allRefusedWith(ErrorCode.WRONG_VERSION)
@@ -174,13 +173,19 @@ public final class ConnectionErrors {
                 : message;
     }
 
-    private boolean allRefusedWith(ErrorCode code) {
-        Set<ErrorCode> answers = recent().values().stream()
-                .map(Failure::code)
-                .filter(each -> each != ErrorCode.CONNECTION_LOST)
-                .collect(Collectors.toSet());
-        return answers.equals(Set.of(code));
-    }
+    /** Under TLS the keys differ before the ids are compared. The key of another member shows a wrong address. */
+private boolean isOfAnotherCluster(Failure failure) {
+return failure.code == ErrorCode.WRONG_CLUSTER || (UnexpectedKey.isIn(failure.message)
+ && (known == null || known.history().roster().members().stream().noneMatch(member -> UnexpectedKey.hasFound(failure.message, member.key()))));
+}
+
+private boolean allRefusedWith(ErrorCode code) { return allRefusals(failure -> failure.code == code); }
+
+/** False if there is none. */
+private boolean allRefusals(Predicate<Failure> test) {
+List<Failure> refusals = recent().values().stream().filter(failure -> failure.code != ErrorCode.CONNECTION_LOST).toList();
+return !refusals.isEmpty() && refusals.stream().allMatch(test);
+}
 
     private SortedMap<Integer, Failure> recent() {
         long now = clock.monotonicNanos();

@@ -3,6 +3,7 @@ package io.concordat.net.internal.tls;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.internal.Advice;
+import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
@@ -20,7 +21,6 @@ import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
-import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -156,9 +156,7 @@ public final class CertifiedHandshake extends ChannelDuplexHandler {
                     "If a proxy terminates TLS, let it pass TCP through."));
         }
         if (expected != null && !expected.contains(proof.key())) {
-            String keys = expected.stream().map(Bytes::toHex).sorted().collect(Collectors.joining(" or "));
-            throw new CertificateException(
-                    "expected key " + keys + ", found " + proof.key().toHex());
+            throw new CertificateException(UnexpectedKey.message(expected, proof.key()));
         }
         return proof.key();
     }
