@@ -221,7 +221,7 @@ public final class Main implements Runnable {
         ParseResult command = parsed.subcommand();
         if (command == null || !command.hasSubcommand() || command.matchedArgs().isEmpty()) {
             DoubtfulArguments.note(parsed);
-return new CommandLine.RunLast().execute(parsed);
+            return new CommandLine.RunLast().execute(parsed);
         }
         List<String> args = new ArrayList<>(parsed.originalArgs());
         String subcommand = command.subcommand().commandSpec().name();

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 /** Writes results to stdout, as text or as JSON; mixed into every command. */
 public final class Output {
     private static final int STDIN = 0;
-private static final int STDOUT = 1;
+    private static final int STDOUT = 1;
     private static final int STDERR = 2;
     private static final String BOLD = "\u001b[1m";
     private static final String PLAIN = "\u001b[0m";
@@ -167,9 +167,11 @@ private static final int STDOUT = 1;
     }
 
     /** Whether a person sees a question and types the answer. */
-public static boolean interactive() { return terminal(STDIN) && terminal(STDERR); }
+    public static boolean interactive() {
+        return terminal(STDIN) && terminal(STDERR);
+    }
 
-static boolean colour() {
+    static boolean colour() {
         String no = System.getenv("NO_COLOR");
         return terminal(STDOUT) && (no == null || no.isEmpty());
     }

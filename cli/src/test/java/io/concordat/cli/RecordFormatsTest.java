@@ -29,13 +29,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Which changes of keys and values pass the check of records. */
 @SuppressWarnings("SameNameButDifferent") // A record keeps its name from release to release.
 class RecordFormatsTest {
-    enum Size { S, M }
+    enum Size {
+        S,
+        M
+    }
 
-    enum MoreSizes { SMALL, M, L }
+    enum MoreSizes {
+        SMALL,
+        M,
+        L
+    }
 
-    enum ShiftedSizes { XS, S, M }
+    enum ShiftedSizes {
+        XS,
+        S,
+        M
+    }
 
-    enum OneSize { S }
+    enum OneSize {
+        S
+    }
 
     record Shelf(String category, String sku, Size size, int row) {}
 
@@ -65,26 +78,44 @@ class RecordFormatsTest {
 
     record OtherKeys(int count, Set<Size> sizes, Map<Long, int[]> rows) {}
 
-    interface Payment { enum Status { PAID, CANCELLED } }
+    interface Payment {
+        enum Status {
+            PAID,
+            CANCELLED
+        }
+    }
 
     interface First {
-        enum Status { PACKED, SENT, CANCELLED }
+        enum Status {
+            PACKED,
+            SENT,
+            CANCELLED
+        }
 
         record Order(Payment.Status payment, Status shipment) {}
 
         record Id(@JsonValue String value) {}
 
-        enum Code { @JsonProperty("a") A }
+        enum Code {
+            @JsonProperty("a")
+            A
+        }
     }
 
     interface Second {
-        enum Status { PACKED, SENT }
+        enum Status {
+            PACKED,
+            SENT
+        }
 
         record Order(Payment.Status payment, Status shipment) {}
 
         record Id(@JsonValue long value) {}
 
-        enum Code { @JsonProperty("b") A }
+        enum Code {
+            @JsonProperty("b")
+            A
+        }
     }
 
     private List<String> file = List.of();
@@ -120,7 +151,8 @@ class RecordFormatsTest {
     void widerTypesPassAndReadTheOldBytes() throws MalformedException {
         check(1, values(Item.class), values(Widened.class));
         Item item = new Item(7, Set.of(Size.M), Map.of("a", new int[] {1}));
-        assertThat(RecordCodec.of(Widened.class).decode(RecordCodec.of(Item.class).encode(item)))
+        assertThat(RecordCodec.of(Widened.class)
+                        .decode(RecordCodec.of(Item.class).encode(item)))
                 .isEqualTo(new Widened(7L, List.of(ShiftedSizes.M), new TreeMap<>(Map.of("a", List.of(1L)))));
     }
 
@@ -159,7 +191,8 @@ class RecordFormatsTest {
 
     @Test
     void aFileInTheFirstNotationStaysValidAndIsCompleted() {
-        file = """
+        file =
+                """
                 # Do not edit.
                 version 1 | map 'm' | (value) | Order
                 version 1 | map 'm' | Order.payment | Status
@@ -168,7 +201,9 @@ class RecordFormatsTest {
                 version 1 | map 'm' | Status.PACKED | constant 0
                 version 1 | map 'm' | Status.PAID | constant 0
                 version 1 | map 'm' | Status.SENT | constant 1
-                """.lines().toList();
+                """
+                        .lines()
+                        .toList();
         assertThatThrownBy(() -> check(1, values(Item.class))).hasMessageContaining("have changed");
         List<String> first = file;
         check(2, values(First.Order.class));
@@ -204,9 +239,13 @@ class RecordFormatsTest {
         file = formats.compare(file, null);
     }
 
-    private static OpenedMap keys(Class<?> type) { return new OpenedMap("m", RecordKeyCodec.of(type), Codec.UTF8); }
+    private static OpenedMap keys(Class<?> type) {
+        return new OpenedMap("m", RecordKeyCodec.of(type), Codec.UTF8);
+    }
 
-    private static OpenedMap values(Class<?> type) { return new OpenedMap("m", Codec.UTF8, RecordCodec.of(type)); }
+    private static OpenedMap values(Class<?> type) {
+        return new OpenedMap("m", Codec.UTF8, RecordCodec.of(type));
+    }
 
     private static final class Versioned extends TypedStateMachine<String, String> {
         private final int number;
@@ -217,12 +256,18 @@ class RecordFormatsTest {
         }
 
         @Override
-        public String version() { return Integer.toString(number); }
+        public String version() {
+            return Integer.toString(number);
+        }
 
         @Override
-        protected String execute(String request, Command context) { return request; }
+        protected String execute(String request, Command context) {
+            return request;
+        }
 
         @Override
-        protected String answer(String request, Query context) { return request; }
+        protected String answer(String request, Query context) {
+            return request;
+        }
     }
 }

@@ -20,7 +20,7 @@ class UnusedInputTest {
         "bench --cluster DIR --wait-for-room 1s, --wait-for-room",
         "bench --cluster DIR --service limiter --rate 5, --rate",
         "init DIR --nodes 0 --set tls=true --set tls=false, --set tls=true",
-"limit take x --cluster DIR --per 1m, --per",
+        "limit take x --cluster DIR --per 1m, --per",
         "jepsen check DIR --knossos-classpath DIR, --knossos-classpath",
         "sim --seed 1 --faults nonsense --byzantine-nodes 1, --byzantine-nodes",
         "sim --seed 1 --faults nonsense --set log.store=segments, --set log.store",
@@ -42,34 +42,44 @@ class UnusedInputTest {
     }
 
     @ParameterizedTest
-@CsvSource({"lock status job, true", "lock Unlock job, true", "lock aquire job, true", "lock ifno job, true", "lock exec job -- program, true",
-"lock status -- job, false", "lock run status job, false", "lock backup job, false"})
-void aLockWhoseNameLooksLikeAVerbIsPointedOut(String line, boolean warned) {
-Ran ran = run(line.replaceFirst("lock", "lock --cluster DIR"));
-assertThat(ran.err().contains("is not a subcommand of lock")).isEqualTo(warned);
-assertThat(ran.err()).contains("contains no cluster.toml");
-}
+    @CsvSource({
+        "lock status job, true",
+        "lock Unlock job, true",
+        "lock aquire job, true",
+        "lock ifno job, true",
+        "lock exec job -- program, true",
+        "lock status -- job, false",
+        "lock run status job, false",
+        "lock backup job, false"
+    })
+    void aLockWhoseNameLooksLikeAVerbIsPointedOut(String line, boolean warned) {
+        Ran ran = run(line.replaceFirst("lock", "lock --cluster DIR"));
+        assertThat(ran.err().contains("is not a subcommand of lock")).isEqualTo(warned);
+        assertThat(ran.err()).contains("contains no cluster.toml");
+    }
 
-@ParameterizedTest
-@CsvSource({"lock NAME true", "lock acquire NAME", "counter add NAME", "limit rm NAME", "client grant a --read NAME"})
-void anInvisibleEndOfANameIsShown(String line) {
-assertThat(run(line.replace("NAME", "job\r") + " --cluster DIR").err()).containsOnlyOnce("'job<U+000D>'");
-assertThat(run(line.replace("NAME", "\ufeffjob") + " --cluster DIR").err()).contains("'<U+FEFF>job'");
-assertThat(run(line + " --cluster DIR").err()).doesNotContain("note:");
-}
+    @ParameterizedTest
+    @CsvSource({"lock NAME true", "lock acquire NAME", "counter add NAME", "limit rm NAME", "client grant a --read NAME"
+    })
+    void anInvisibleEndOfANameIsShown(String line) {
+        assertThat(run(line.replace("NAME", "job\r") + " --cluster DIR").err()).containsOnlyOnce("'job<U+000D>'");
+        assertThat(run(line.replace("NAME", "\ufeffjob") + " --cluster DIR").err())
+                .contains("'<U+FEFF>job'");
+        assertThat(run(line + " --cluster DIR").err()).doesNotContain("note:");
+    }
 
-@Test
-void aStarIsNoWildcardInAListing() {
-assertThat(run("counter ls shop/* --cluster DIR").err()).contains("the * is part of the prefix");
-}
+    @Test
+    void aStarIsNoWildcardInAListing() {
+        assertThat(run("counter ls shop/* --cluster DIR").err()).contains("the * is part of the prefix");
+    }
 
-@Test
-void aNewClusterRefusesAConsentThatAcceptsNothing() {
-assertThat(run("init DIR --set replay.accept=true").exits(2).err()).contains("GROUP@INDEX");
-run("init DIR --set replay.accept=main@7").exits(0);
-}
+    @Test
+    void aNewClusterRefusesAConsentThatAcceptsNothing() {
+        assertThat(run("init DIR --set replay.accept=true").exits(2).err()).contains("GROUP@INDEX");
+        run("init DIR --set replay.accept=main@7").exits(0);
+    }
 
-private Ran run(String line) {
+    private Ran run(String line) {
         return Ran.concordat(Stream.of(line.split(" "))
                 .map(word -> word.replace("DIR", empty.toString()))
                 .toArray(String[]::new));

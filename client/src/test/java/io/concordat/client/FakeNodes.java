@@ -34,7 +34,7 @@ final class FakeNodes implements ClientDialer {
     final List<Integer> dialled = new ArrayList<>();
     String rejection = "";
 
-String rejectionText = "rejected";
+    String rejectionText = "rejected";
     boolean opens = true;
     long handshakeNanos = LATENCY;
 

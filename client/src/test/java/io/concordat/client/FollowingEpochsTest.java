@@ -261,19 +261,19 @@ class FollowingEpochsTest {
     }
 
     @Test
-void unknownKeysAtAllAddressesAreBlamedOnAnotherCluster() {
-nodes = new ChangingNodes("raft", 3);
-nodes.network.rejection = "WRONG_IDENTITY";
-nodes.network.rejectionText = UnexpectedKey.message(Set.of(Bytes.utf8("old")), Bytes.utf8("new"));
+    void unknownKeysAtAllAddressesAreBlamedOnAnotherCluster() {
+        nodes = new ChangingNodes("raft", 3);
+        nodes.network.rejection = "WRONG_IDENTITY";
+        nodes.network.rejectionText = UnexpectedKey.message(Set.of(Bytes.utf8("old")), Bytes.utf8("new"));
 
-CompletableFuture<Outcome> outcome = nodes.client().query(Bytes.utf8("q"), LONG);
-nodes.run(Duration.ofMillis(200));
+        CompletableFuture<Outcome> outcome = nodes.client().query(Bytes.utf8("q"), LONG);
+        nodes.run(Duration.ofMillis(200));
 
-assertRefused(outcome, "WRONG_IDENTITY");
-assertThat(outcome.join().toString()).contains("another cluster").doesNotContain("revoked", "addresses.toml");
-}
+        assertRefused(outcome, "WRONG_IDENTITY");
+        assertThat(outcome.join().toString()).contains("another cluster").doesNotContain("revoked", "addresses.toml");
+    }
 
-@Test
+    @Test
     void aTransferUnderPbftSaysWhyTheMembersRefuseTheConnection() {
         nodes = new ChangingNodes("pbft", 4);
         nodes.network.rejection = "WRONG_IDENTITY";

@@ -25,10 +25,10 @@ public interface Codec<T> {
             return bytes.toUtf8();
         }
 
-@Override
-public SortedMap<String, String> describeFormat() {
-return LayoutFormat.of("UTF-8", Map.of());
-}
+        @Override
+        public SortedMap<String, String> describeFormat() {
+            return LayoutFormat.of("UTF-8", Map.of());
+        }
     };
 
     Bytes encode(T value);

@@ -26,18 +26,22 @@ public interface KeyCodec<K> extends Codec<K> {
             return ByteReader.all(bytes, in -> in.raw(Long.BYTES).u64(0) ^ Long.MIN_VALUE);
         }
 
-@Override
-public SortedMap<String, String> describeFormat() {
-return LayoutFormat.of("Long", Map.of());
-}
+        @Override
+        public SortedMap<String, String> describeFormat() {
+            return LayoutFormat.of("Long", Map.of());
+        }
 
-@Override
-public boolean acceptsTextBounds() { return false; }
+        @Override
+        public boolean acceptsTextBounds() {
+            return false;
+        }
     };
 
     /**
      * Whether the UTF-8 bytes of a text can be compared with these keys, as in {@link KeyRange#after(String)}. If not, a
      * map reports such a range as a mistake.
      */
-    default boolean acceptsTextBounds() { return true; }
+    default boolean acceptsTextBounds() {
+        return true;
+    }
 }

@@ -17,14 +17,14 @@ public final class KeyRange {
     private final @Nullable Bytes end;
     private final long limit;
     private final boolean reversed;
-private final boolean boundedByText;
+    private final boolean boundedByText;
 
     private KeyRange(Bytes start, @Nullable Bytes end, long limit, boolean reversed, boolean boundedByText) {
         this.start = start;
         this.end = end;
         this.limit = limit;
         this.reversed = reversed;
-this.boundedByText = boundedByText;
+        this.boundedByText = boundedByText;
     }
 
     public static KeyRange all() {
@@ -106,7 +106,11 @@ this.boundedByText = boundedByText;
     /** The same range of the keys that have {@code prefix} in front. */
     public KeyRange under(Bytes prefix) {
         return new KeyRange(
-                Bytes.concat(prefix, start), end == null ? above(prefix) : Bytes.concat(prefix, end), limit, reversed, boundedByText);
+                Bytes.concat(prefix, start),
+                end == null ? above(prefix) : Bytes.concat(prefix, end),
+                limit,
+                reversed,
+                boundedByText);
     }
 
     /** The least key that may belong to the range. */
@@ -130,13 +134,15 @@ this.boundedByText = boundedByText;
     }
 
     /** A text with a zero is probably an encoded key that a program has passed around as text. */
-private KeyRange boundedBy(String text) {
-return text.isEmpty() || text.indexOf('\0') >= 0 ? this : new KeyRange(start, end, limit, reversed, true);
-}
+    private KeyRange boundedBy(String text) {
+        return text.isEmpty() || text.indexOf('\0') >= 0 ? this : new KeyRange(start, end, limit, reversed, true);
+    }
 
-boolean isBoundedByText() { return boundedByText; }
+    boolean isBoundedByText() {
+        return boundedByText;
+    }
 
-boolean isBelowEnd(Bytes key) {
+    boolean isBelowEnd(Bytes key) {
         return end == null || key.compareTo(end) < 0;
     }
 

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class SortedStateMap<K, V> {
     private static final AtomicBoolean WARNED_OF_TEXT = new AtomicBoolean();
 
-private final KeyedState state;
-private final String name;
+    private final KeyedState state;
+    private final String name;
     private final Codec<K> keys;
     private final CheckedCodec<V> values;
 
@@ -36,7 +36,7 @@ private final String name;
         // The length separates this map from one whose name starts with the same letters.
         this.state = state.scoped(Bytes.concat(Bytes.wrap(new byte[] {(byte) prefix.length()}), prefix));
         this.name = name;
-this.keys = keys;
+        this.keys = keys;
         this.values = new CheckedCodec<>(values, "the map '" + name + "'");
         if (prefix.isEmpty() || prefix.length() > 127) {
             throw new IllegalArgumentException("a map's name has 1 to 127 bytes, not '" + name + "'");
@@ -76,7 +76,7 @@ this.keys = keys;
     /** Visits the keys of the range. The visitor may write to the map; the visit does not see that. */
     public void forEach(KeyRange range, BiConsumer<K, V> visitor) {
         checkBounds(range);
-state.scan(range, (bytes, value) -> {
+        state.scan(range, (bytes, value) -> {
             K key = decodeKey(bytes);
             visitor.accept(key, decodeValue(key, value));
             return true;
@@ -99,17 +99,20 @@ state.scan(range, (bytes, value) -> {
     /** How many keys the range has. Nothing is decoded. */
     public long count(KeyRange range) {
         checkBounds(range);
-return state.count(range);
+        return state.count(range);
     }
 
-private void checkBounds(KeyRange range) {
-if (range.isBoundedByText() && keys instanceof KeyCodec<K> typed && !typed.acceptsTextBounds()) {
-String mistake = "A range with a text as its bound selects the wrong entries of the map '" + name
- + "', whose keys are encoded. Use map.key(...) as the bound, or prefix(...) of the key codec.";
-if (state instanceof WatchedState watched) { watched.misused(mistake); }
-else if (!WARNED_OF_TEXT.getAndSet(true)) { Logs.of(SortedStateMap.class).warn(mistake); }
-}
-}
+    private void checkBounds(KeyRange range) {
+        if (range.isBoundedByText() && keys instanceof KeyCodec<K> typed && !typed.acceptsTextBounds()) {
+            String mistake = "A range with a text as its bound selects the wrong entries of the map '" + name
+                    + "', whose keys are encoded. Use map.key(...) as the bound, or prefix(...) of the key codec.";
+            if (state instanceof WatchedState watched) {
+                watched.misused(mistake);
+            } else if (!WARNED_OF_TEXT.getAndSet(true)) {
+                Logs.of(SortedStateMap.class).warn(mistake);
+            }
+        }
+    }
 
     private K decodeKey(Bytes bytes) {
         try {

@@ -88,7 +88,9 @@ class GatewayTest {
         assertThat(post("/health", null)).isEqualTo("200 {'health':'true'}");
         assertThat(post("/readyz/linearizable_read?verbose", null)).isEqualTo("200 [+]linearizable_read ok\nok\n");
         assertThat(post("/livez/linearizable_read", null)).startsWith("404");
-        assertThat(post("/metrics", null)).contains("\netcd_server_has_leader 1\n").containsPattern("\nprocess_resident_memory_bytes [1-9]\\d{6,}\n");
+        assertThat(post("/metrics", null))
+                .contains("\netcd_server_has_leader 1\n")
+                .containsPattern("\nprocess_resident_memory_bytes [1-9]\\d{6,}\n");
     }
 
     @Test

@@ -62,7 +62,8 @@ public final class MemberProvider implements NodeProvider {
             throws StartRefused {
         try {
             ConfigKeys.checkAlone(settings);
-ReplaySettings.mistake(Settings.of(settings), machines::containsKey).ifPresent(LoggerFactory.getLogger(MemberProvider.class)::warn);
+            ReplaySettings.mistake(Settings.of(settings), machines.keySet()::contains)
+                    .ifPresent(LoggerFactory.getLogger(MemberProvider.class)::warn);
             if (home == null && settings.containsKey("log.store")) {
                 LoggerFactory.getLogger(MemberProvider.class)
                         .warn("log.store has no effect in memory. Use Concordat.node(directory) to keep the data.");

@@ -293,11 +293,12 @@ public final class RunningNode extends HostedNode {
 
     private void warnOfSettings() {
         Settings agreed = epochs.newest().settings();
-Settings own = directory.own().settings();
-List<String> groups = epochs.newest().groups().stream().map(GroupDefinition::name).toList();
-List<String> warnings = new ArrayList<>(IneffectiveSettings.warnings(agreed, own));
-warnings.addAll(NamesInSettings.warnings(agreed, epochs.known().roster().members(), groups));
-ReplaySettings.mistake(own, groups::contains).ifPresent(warnings::add);
+        Settings own = directory.own().settings();
+        List<String> groups =
+                epochs.newest().groups().stream().map(GroupDefinition::name).toList();
+        List<String> warnings = new ArrayList<>(IneffectiveSettings.warnings(agreed, own));
+        warnings.addAll(NamesInSettings.warnings(agreed, epochs.known().roster().members(), groups));
+        ReplaySettings.mistake(own, groups::contains).ifPresent(warnings::add);
         warnings.stream().filter(line -> !loggedWarnings.contains(line)).forEach(LOG::warn);
         loggedWarnings = warnings;
     }

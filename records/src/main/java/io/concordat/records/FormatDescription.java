@@ -24,13 +24,13 @@ import java.util.stream.Collectors;
 /** Lists the components, cases and constants of a type in one version, by their names in the bytes. Thread-safe. */
 final class FormatDescription {
     /** Ends the name of a part that annotations replace with something else. */
-private static final String WRITTEN_AS = "(written as)";
+    private static final String WRITTEN_AS = "(written as)";
 
-private final Class<?> root;
+    private final Class<?> root;
     private final ObjectMapper mapper;
     private final MachineVersion version;
     private final Set<Class<?>> seen = new HashSet<>();
-private final Map<String, List<Class<?>>> bySimpleName = new HashMap<>();
+    private final Map<String, List<Class<?>>> bySimpleName = new HashMap<>();
     private final SortedMap<String, String> parts = new TreeMap<>();
 
     FormatDescription(Class<?> root, ObjectMapper mapper, MachineVersion version) {
@@ -52,13 +52,13 @@ private final Map<String, List<Class<?>>> bySimpleName = new HashMap<>();
             return visit(type.getContentType()) + "[]";
         }
         Class<?> raw = type.getRawClass();
-String name = nameOf(raw);
+        String name = nameOf(raw);
         if (!Classes.inJdk(raw) && seen.add(raw)) {
             addConstants(raw);
             addCases(raw);
             addComponents(raw);
             addFormerNames(raw);
-addSubstitute(raw);
+            addSubstitute(raw);
         }
         List<JavaType> arguments = type.getBindings().getTypeParameters();
         // A type such as T extends Comparable<T> contains itself.
@@ -73,9 +73,12 @@ addSubstitute(raw);
         for (Object each : type.isEnum() ? type.getEnumConstants() : new Object[0]) {
             if (each instanceof Enum<?> constant && !version.lacksConstant(constant)) {
                 add(type, constant.name(), "constant " + position++);
-if (Classes.hasJacksonAnnotations(type)) {
-add(type, constant.name() + WRITTEN_AS, mapper.valueToTree(constant).toString());
-}
+                if (Classes.hasJacksonAnnotations(type)) {
+                    add(
+                            type,
+                            constant.name() + WRITTEN_AS,
+                            mapper.valueToTree(constant).toString());
+                }
             }
         }
     }
@@ -119,22 +122,26 @@ add(type, constant.name() + WRITTEN_AS, mapper.valueToTree(constant).toString())
     }
 
     /** A type with {@code @JsonValue} has no components in the bytes. */
-private void addSubstitute(Class<?> type) {
-AnnotatedMember value = mapper.getSerializationConfig().introspect(mapper.constructType(type)).findJsonValueAccessor();
-if (value != null && !type.isEnum()) {
-add(type, WRITTEN_AS, value.getRawType().getSimpleName());
-}
-}
+    private void addSubstitute(Class<?> type) {
+        AnnotatedMember value = mapper.getSerializationConfig()
+                .introspect(mapper.constructType(type))
+                .findJsonValueAccessor();
+        if (value != null && !type.isEnum()) {
+            add(type, WRITTEN_AS, value.getRawType().getSimpleName());
+        }
+    }
 
-/** {@code Status}, then {@code Status#2}. Qualified names would forbid moving a type, which changes no bytes. */
-private String nameOf(Class<?> type) {
-List<Class<?>> namesakes = bySimpleName.computeIfAbsent(type.getSimpleName(), name -> new ArrayList<>());
-if (!namesakes.contains(type)) { namesakes.add(type); }
-int number = namesakes.indexOf(type) + 1;
-return type.getSimpleName() + (number == 1 ? "" : "#" + number);
-}
+    /** {@code Status}, then {@code Status#2}. Qualified names would forbid moving a type, which changes no bytes. */
+    private String nameOf(Class<?> type) {
+        List<Class<?>> namesakes = bySimpleName.computeIfAbsent(type.getSimpleName(), name -> new ArrayList<>());
+        if (!namesakes.contains(type)) {
+            namesakes.add(type);
+        }
+        int number = namesakes.indexOf(type) + 1;
+        return type.getSimpleName() + (number == 1 ? "" : "#" + number);
+    }
 
-private void add(Class<?> owner, String name, String type) {
+    private void add(Class<?> owner, String name, String type) {
         parts.putIfAbsent(nameOf(owner) + "." + name, type);
     }
 }

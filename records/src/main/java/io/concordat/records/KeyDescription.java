@@ -25,17 +25,23 @@ final class KeyDescription {
     private void add(Class<?> type, String path, boolean descending) {
         if (type.isRecord()) {
             for (RecordComponent each : type.getRecordComponents()) {
-                add(each.getType(), path + "." + each.getName(), descending ^ each.isAnnotationPresent(Descending.class));
+                add(
+                        each.getType(),
+                        path + "." + each.getName(),
+                        descending ^ each.isAnnotationPresent(Descending.class));
             }
             return;
         }
-        types.add((descending ? "descending " : "") + (type.isEnum() ? "enum" : ScalarKeys.boxed(type).getSimpleName()));
+        types.add((descending ? "descending " : "")
+                + (type.isEnum() ? "enum" : ScalarKeys.boxed(type).getSimpleName()));
         if (!path.isEmpty()) {
             positions.put(path.substring(1), LayoutFormat.component(types.size()));
         }
         Object[] constants = type.isEnum() ? type.getEnumConstants() : new Object[0];
         for (int at = 0; at < constants.length; at++) {
-            positions.put(types.size() + "." + ((Enum<?>) constants[at]).name(), "constant " + at + " of component " + types.size());
+            positions.put(
+                    types.size() + "." + ((Enum<?>) constants[at]).name(),
+                    "constant " + at + " of component " + types.size());
         }
     }
 }

@@ -30,12 +30,12 @@ public final class RecordKeyCodec<K> implements KeyCodec<K> {
 
     private final Class<?> type;
     private final KeyLayout layout;
-private final SortedMap<String, String> format;
+    private final SortedMap<String, String> format;
 
     private RecordKeyCodec(Class<K> type) {
         this.type = type;
         this.layout = RecordLayout.of(type, type.getSimpleName(), List.of());
-this.format = KeyDescription.of(type);
+        this.format = KeyDescription.of(type);
     }
 
     /**
@@ -83,9 +83,13 @@ this.format = KeyDescription.of(type);
         return KeyRange.prefix(out.toBytes());
     }
 
-@Override
-public boolean acceptsTextBounds() { return false; }
+    @Override
+    public boolean acceptsTextBounds() {
+        return false;
+    }
 
-@Override
-public SortedMap<String, String> describeFormat() { return format; }
+    @Override
+    public SortedMap<String, String> describeFormat() {
+        return format;
+    }
 }

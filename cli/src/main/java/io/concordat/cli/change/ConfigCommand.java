@@ -181,10 +181,10 @@ public final class ConfigCommand {
 
     private static Configuration report(ClusterFile first, Configuration now, List<String> keys, Output output) {
         List<String> groups = now.groups().stream().map(GroupDefinition::name).toList();
-NamesInSettings.warnings(now.settings(), now.roster().members(), groups).stream()
-.filter(warning -> keys.stream().anyMatch(warning::contains))
-.forEach(warning -> Output.say("note: " + warning));
-Map<String, String> agreed = agreed(first.at(now));
+        NamesInSettings.warnings(now.settings(), now.roster().members(), groups).stream()
+                .filter(warning -> keys.stream().anyMatch(warning::contains))
+                .forEach(warning -> Output.say("note: " + warning));
+        Map<String, String> agreed = agreed(first.at(now));
         for (String key : keys) {
             String value = agreed.getOrDefault(key, ConfigKeys.named(key).otherwise());
             output.line(

@@ -169,7 +169,9 @@ public final class MemberCommands {
             // When the command is repeated, the name has passed on already.
             int node = named != with || member.equals(learner)
                     ? named
-                    : MemberNames.newest(admin.history(), old -> old.name().equals(MemberArgument.name(member)) && old.node() != with)
+                    : MemberNames.newest(
+                                    admin.history(),
+                                    old -> old.name().equals(MemberArgument.name(member)) && old.node() != with)
                             .map(ClusterMember::node)
                             .orElse(named);
             Configuration now = removing(admin, node, options, () -> admin.replace(node, with));

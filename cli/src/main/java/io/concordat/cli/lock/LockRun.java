@@ -78,9 +78,9 @@ abstract class LockRun extends ClientCommand {
     private LockCalls.LockMode mode = new LockCalls.LockMode();
 
     @Spec
-private @Nullable CommandSpec spec;
+    private @Nullable CommandSpec spec;
 
-@Override
+    @Override
     public Integer call() throws InterruptedException, IOException {
         if (arguments.size() < 2) {
             throw CommandFailed.usage("a lock and a command are needed", "concordat lock run NAME -- COMMAND");
@@ -98,8 +98,8 @@ private @Nullable CommandSpec spec;
             throw CommandFailed.usage("a lease of " + ttl.toMillis() + " ms cannot be kept", "--ttl 500ms or more");
         }
         DoubtfulArguments.noteInvisibleEnd(arguments.get(0));
-MistakenVerb.check(Objects.requireNonNull(spec).commandLine(), arguments);
-LockOptions options = LockOptions.ofTtl(ttl)
+        MistakenVerb.check(Objects.requireNonNull(spec).commandLine(), arguments);
+        LockOptions options = LockOptions.ofTtl(ttl)
                 .withRenewal(ttl.dividedBy(4), 10, Duration.ofMillis(100))
                 .withTimeout(target.timeout());
         try (ClusterConnection connection = target.connect();

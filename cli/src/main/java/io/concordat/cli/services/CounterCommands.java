@@ -135,7 +135,7 @@ public final class CounterCommands {
             @Mixin ClientOptions target,
             @Mixin Output output) {
         DoubtfulArguments.noteStar(prefix);
-try (ClusterConnection connection = target.connect()) {
+        try (ClusterConnection connection = target.connect()) {
             CounterClient counters = CounterClient.mounted(target.reader(connection, 0));
             Bytes after = Bytes.EMPTY;
             CounterList page;

@@ -140,7 +140,7 @@ public final class LimitCommands {
             @Mixin ClientOptions target,
             @Mixin Output output) {
         DoubtfulArguments.noteStar(prefix);
-List<Map<String, Object>> rows = new ArrayList<>();
+        List<Map<String, Object>> rows = new ArrayList<>();
         try (ClusterConnection connection = target.connect()) {
             LimiterClient limiter = LimiterClient.mounted(target.readerOfThePresent(connection));
             Bytes after = Bytes.EMPTY;

@@ -108,9 +108,9 @@ class ChangedRecordsTest {
     @Test
     void theFileRevealsARenameToATestThatHasOnlyTheNewClasses() throws IOException {
         testRelease(List.of(FIRST));
-// As an editor on Windows may save it.
-Path file = directory.resolve("formats");
-Files.writeString(file, "\ufeff" + Files.readString(file).replace("\n", " \r\n"), StandardCharsets.UTF_16LE);
+        // As an editor on Windows may save it.
+        Path file = directory.resolve("formats");
+        Files.writeString(file, "\ufeff" + Files.readString(file).replace("\n", " \r\n"), StandardCharsets.UTF_16LE);
         assertThatThrownBy(() -> testRelease(List.of(machine(Renamed.Account.class, "1"))))
                 .hasMessageContainingAll(
                         "- version 1 | map 'm' | Account.cents | long", "+ version 1 | map 'm' | Account.balance");

@@ -40,14 +40,17 @@ public final class MemberNames {
     }
 
     /** Settings and files read digits as a number. A warning if {@code text} is also the name of another member. */
-public static Optional<String> misreadAsNumber(String source, String text, List<ClusterMember> members) {
-return members.stream()
-.filter(member -> isNumber(text) && member.name().equals(text) && member.node() != Integer.parseInt(text))
-.findFirst()
-.map(member -> "In " + source + ", " + text + " is the number of a member. For the member with the name '" + text + "', write " + member.node() + ".");
-}
+    public static Optional<String> misreadAsNumber(String source, String text, List<ClusterMember> members) {
+        return members.stream()
+                .filter(member ->
+                        isNumber(text) && member.name().equals(text) && member.node() != Integer.parseInt(text))
+                .findFirst()
+                .map(member ->
+                        "In " + source + ", " + text + " is the number of a member. For the member with the name '"
+                                + text + "', write " + member.node() + ".");
+    }
 
-/** A peer may also have such a name. */
+    /** A peer may also have such a name. */
     public static boolean isNumber(String text) {
         return text.matches("[+-]?\\d{1,9}");
     }

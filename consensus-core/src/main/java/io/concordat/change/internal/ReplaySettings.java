@@ -27,23 +27,25 @@ public final class ReplaySettings {
 
     /** Whether the operator accepts another state than the confirmed one. The index makes that consent expire. */
     public static boolean accepts(Settings settings, String group, long index) {
-        return items(settings)
-                .anyMatch(item -> item.equals("all") || acceptedUpTo(item, group + "@") >= index);
+        return items(settings).anyMatch(item -> item.equals("all") || acceptedUpTo(item, group + "@") >= index);
     }
 
     /** Names the first entry of {@link #ACCEPT} that accepts nothing. */
-public static Optional<String> mistake(Settings settings, Predicate<String> isGroup) {
-return items(settings).filter(item -> !item.isEmpty() && !item.equals("all"))
-.filter(item -> !item.matches("[^@\\s]+@\\d{1,18}") || !isGroup.test(item.substring(0, item.indexOf('@'))))
-.findFirst()
-.map(item -> "'" + item + "' in " + ACCEPT + " has no effect: write all, or GROUP@INDEX with the name of a group, or remove the setting");
-}
+    public static Optional<String> mistake(Settings settings, Predicate<String> isGroup) {
+        return items(settings)
+                .filter(item -> !item.isEmpty() && !item.equals("all"))
+                .filter(item ->
+                        !item.matches("[^@\\s]+@\\d{1,18}") || !isGroup.test(item.substring(0, item.indexOf('@'))))
+                .findFirst()
+                .map(item -> "'" + item + "' in " + ACCEPT
+                        + " has no effect: write all, or GROUP@INDEX with the name of a group, or remove the setting");
+    }
 
-private static Stream<String> items(Settings settings) {
-return Stream.of(settings.text(ACCEPT, "").split(",", -1)).map(String::strip);
-}
+    private static Stream<String> items(Settings settings) {
+        return Stream.of(settings.text(ACCEPT, "").split(",", -1)).map(String::strip);
+    }
 
-private static long acceptedUpTo(String item, String prefix) {
+    private static long acceptedUpTo(String item, String prefix) {
         String number = item.startsWith(prefix) ? item.substring(prefix.length()) : "";
         return number.matches("\\d{1,18}") ? Long.parseLong(number) : 0;
     }

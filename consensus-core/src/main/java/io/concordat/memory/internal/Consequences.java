@@ -41,10 +41,11 @@ public record Consequences(List<String> limits, List<String> warnings) {
         Settings next = overlaid(planned.agreed(), own.values());
         SortedMap<String, String> limits = differences(FirstLimits.LARGE_COMMANDS, next, etcdGroups);
         limits.keySet().removeAll(chosen.values().keySet());
-if (chosen.values().keySet().stream().noneMatch(Consequences::isSize)) {
-limits.keySet().removeIf(limit -> !limit.equals(STATE.key));
-limits.replaceAll((limit, change) -> "Each of the " + planned.groups() + " groups has room for " + ByteSizes.exact(STATE.in(next)) + " of state (" + limit + ").");
-}
+        if (chosen.values().keySet().stream().noneMatch(Consequences::isSize)) {
+            limits.keySet().removeIf(limit -> !limit.equals(STATE.key));
+            limits.replaceAll((limit, change) -> "Each of the " + planned.groups() + " groups has room for "
+                    + ByteSizes.exact(STATE.in(next)) + " of state (" + limit + ").");
+        }
         List<String> warnings = new ArrayList<>(beyondSnapshots(Settings.NONE, next));
         FirstLimits first = new FirstLimits(chosen, planned.groups());
         if (first.stateDisplacesCommands(own)) {
@@ -57,10 +58,11 @@ limits.replaceAll((limit, change) -> "Each of the " + planned.groups() + " group
     }
 
     private static boolean isSize(String key) {
-return List.of(CommandLimits.KEY, GroupLimits.BY_GROUP, EtcdQuota.KEY).contains(key) || Stream.of(MemorySetting.values()).anyMatch(size -> size.key.equals(key));
-}
+        return List.of(CommandLimits.KEY, GroupLimits.BY_GROUP, EtcdQuota.KEY).contains(key)
+                || Stream.of(MemorySetting.values()).anyMatch(size -> size.key.equals(key));
+    }
 
-/** Of a change or a restore, without regard to the members. */
+    /** Of a change or a restore, without regard to the members. */
     public static Consequences between(Configuration present, Configuration next) {
         return between(present.settings(), next.settings(), etcdGroups(next));
     }

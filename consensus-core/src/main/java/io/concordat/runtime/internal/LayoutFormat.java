@@ -14,9 +14,11 @@ public final class LayoutFormat {
 
     private static final String COMPONENT = "component ";
 
-private LayoutFormat() {}
+    private LayoutFormat() {}
 
-public static String component(int position) { return COMPONENT + position; }
+    public static String component(int position) {
+        return COMPONENT + position;
+    }
 
     public static SortedMap<String, String> of(String types, Map<String, String> positions) {
         SortedMap<String, String> parts = new TreeMap<>(Map.of(TYPES, types));
@@ -33,8 +35,8 @@ public static String component(int position) { return COMPONENT + position; }
      * missing component, but not a missing constant.
      */
     public static boolean keeps(Map<String, String> format, String part, String description) {
-        return format.containsKey(part) || part.equals(TYPES)
+        return (format.containsKey(part) || part.equals(TYPES))
                 ? description.equals(format.get(part))
-                : description.startsWith(COMPONENT) || format.containsValue(description);
+                : (description.startsWith(COMPONENT) || format.containsValue(description));
     }
 }

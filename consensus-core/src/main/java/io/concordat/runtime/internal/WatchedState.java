@@ -8,8 +8,8 @@ import io.concordat.api.StateMachine;
 public interface WatchedState {
     void mapOpened(String name, Codec<?> keys, Codec<?> values);
 
-/** A map is about to give a wrong result. Throws where the running call may fail, and otherwise warns. */
-void misused(String mistake);
+    /** A map is about to give a wrong result. Throws where the running call may fail, and otherwise warns. */
+    void misused(String mistake);
 
     /** This state for a mounted service, which has a version of its own. */
     KeyedState ownedBy(StateMachine service);

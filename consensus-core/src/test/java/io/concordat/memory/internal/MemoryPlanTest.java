@@ -135,12 +135,17 @@ class MemoryPlanTest {
     }
 
     @Test
-void aNewClusterWithDefaultSettingsReportsOnlyTheRoomOfItsGroups() {
-HeapDemand planned = new HeapDemand(MemoryPlan.ofNewCluster(Settings.NONE, 2, Settings.NONE).settings(), 2);
-assertThat(Consequences.ofNewCluster(Settings.NONE, planned, Settings.NONE, List.of()).limits()).singleElement().asString().startsWith("Each of the 2 groups has room for");
-}
+    void aNewClusterWithDefaultSettingsReportsOnlyTheRoomOfItsGroups() {
+        HeapDemand planned = new HeapDemand(
+                MemoryPlan.ofNewCluster(Settings.NONE, 2, Settings.NONE).settings(), 2);
+        assertThat(Consequences.ofNewCluster(Settings.NONE, planned, Settings.NONE, List.of())
+                        .limits())
+                .singleElement()
+                .asString()
+                .startsWith("Each of the 2 groups has room for");
+    }
 
-@Test
+    @Test
     void largeCommandsAloneRaiseTheHeapByAtMostHalf() {
         MemoryPlan plan =
                 MemoryPlan.ofNewCluster(Settings.of(Map.of(GroupLimits.BY_GROUP, "main=205MiB")), 17, Settings.NONE);

@@ -84,10 +84,10 @@ final class ModelChoice {
             return "bank";
         }
         if (only("read") && !hasInitial && results().anyMatch(Collection.class::isInstance)) {
-throw new MalformedHistoryException("the history has only reads of collections, which fit several models;"
- + " give --model set, --model broadcast or --model register");
-}
-if (only("read", "write", "cas")) {
+            throw new MalformedHistoryException("the history has only reads of collections, which fit several models;"
+                    + " give --model set, --model broadcast or --model register");
+        }
+        if (only("read", "write", "cas")) {
             return names.contains("cas") ? "cas-register" : "register";
         }
         if (only("broadcast", "read")) {

@@ -60,8 +60,10 @@ final class EdnEvents {
                 flaw = flaw == null ? in.takeFlaw() : flaw;
                 others = 0;
             } else {
-                if (!valueFollows && form instanceof Keyword key && EventCollector.isMisspelled(key.name())) { fields.put(key.name(), null); }
-if (others++ == 0 && !(form instanceof Keyword || form instanceof String)) {
+                if (!valueFollows && form instanceof Keyword key && EventCollector.isMisspelled(key.name())) {
+                    fields.put(key.name(), null);
+                }
+                if (others++ == 0 && !(form instanceof Keyword || form instanceof String)) {
                     flaw = in.expected("a keyword as a key, not " + SafeText.excerpt(Edn.write(form)));
                 }
                 valueFollows = !valueFollows && (form instanceof Keyword || form instanceof String);

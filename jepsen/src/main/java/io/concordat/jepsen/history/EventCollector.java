@@ -20,21 +20,22 @@ final class EventCollector {
     static final Set<String> FIELDS = Set.of("process", "type", "f", "value", "key", "time", "index");
 
     /** The fields on which a verdict depends. */
-private static final Set<String> DECIDING = Set.of("process", "type", "f", "value", "key");
+    private static final Set<String> DECIDING = Set.of("process", "type", "f", "value", "key");
 
-/** The fields whose text is kept for explanations. */
+    /** The fields whose text is kept for explanations. */
     static final Set<String> QUOTED = Set.of("value", "key");
 
     /** The {@code :f} of {@link HistoryWriter#initialState}. */
     static final String INITIAL_STATE = "initial-state";
 
     /** Operations that mean nothing without a value. */
-private static final Set<String> UPDATES = Set.of("write", "cas", "put", "append", "txn", "transfer", "broadcast", "enqueue", "push");
+    private static final Set<String> UPDATES =
+            Set.of("write", "cas", "put", "append", "txn", "transfer", "broadcast", "enqueue", "push");
 
-/** Bounds the number of spellings that one event can make a reader keep. */
-private static final int LONGEST_SPELLING = 8;
+    /** Bounds the number of spellings that one event can make a reader keep. */
+    private static final int LONGEST_SPELLING = 8;
 
-/** An operation, its copies, and what the checker keeps for it. */
+    /** An operation, its copies, and what the checker keeps for it. */
     private static final int OPERATION_BYTES = 340;
 
     private final HistoryBuilder builder;
@@ -44,8 +45,8 @@ private static final int LONGEST_SPELLING = 8;
     private final UnnamedProcesses unnamed = new UnnamedProcesses();
     private final long limitBytes;
     private boolean withoutProcesses;
-private boolean hasValues;
-private boolean needsValues;
+    private boolean hasValues;
+    private boolean needsValues;
     private long bytes;
     private int calls;
     private String declaredObject = "";
@@ -57,13 +58,15 @@ private boolean needsValues;
     }
 
     /** Whether the key is a deciding field in another spelling. Readers pass on such a key, without its value. */
-static boolean isMisspelled(String key) {
-return !FIELDS.contains(key) && key.length() <= LONGEST_SPELLING && DECIDING.contains(usualSpelling(key));
-}
+    static boolean isMisspelled(String key) {
+        return !FIELDS.contains(key) && key.length() <= LONGEST_SPELLING && DECIDING.contains(usualSpelling(key));
+    }
 
-private static String usualSpelling(String key) { return key.replace(" ", "").toLowerCase(Locale.ROOT); }
+    private static String usualSpelling(String key) {
+        return key.replace(" ", "").toLowerCase(Locale.ROOT);
+    }
 
-/** False for the nemesis and for other processes that only leave markers. */
+    /** False for the nemesis and for other processes that only leave markers. */
     boolean isOfClient(Map<String, @Nullable Object> fields) {
         Object process = fields.get("process");
         return process instanceof Long
@@ -73,11 +76,11 @@ private static String usualSpelling(String key) { return key.replace(" ", "").to
 
     void accept(Map<String, @Nullable Object> fields, Map<String, String> texts, long line) {
         for (String key : fields.keySet()) {
-if (isMisspelled(key) && !fields.containsKey(usualSpelling(key))) {
-throw expected("the key \"" + usualSpelling(key) + "\"", key, line);
-}
-}
-if (!fields.containsKey("process") && !fields.containsKey("f") && !fields.containsKey("type")) {
+            if (isMisspelled(key) && !fields.containsKey(usualSpelling(key))) {
+                throw expected("the key \"" + usualSpelling(key) + "\"", key, line);
+            }
+        }
+        if (!fields.containsKey("process") && !fields.containsKey("f") && !fields.containsKey("type")) {
             throw new MalformedHistoryException("line " + line
                     + ": expected an event with :process, :type, :f and :value, not a map with other keys");
         }
@@ -95,8 +98,8 @@ if (!fields.containsKey("process") && !fields.containsKey("f") && !fields.contai
             return;
         }
         Object f = fields.get("f");
-hasValues |= fields.containsKey("value");
-needsValues |= type == HistoryEvent.Type.OK && UPDATES.contains(name(f));
+        hasValues |= fields.containsKey("value");
+        needsValues |= type == HistoryEvent.Type.OK && UPDATES.contains(name(f));
         if (f == null && type == HistoryEvent.Type.INVOKE && !isTransaction(fields.get("value"))) {
             throw expected("the name of an operation as :f", null, line);
         }
@@ -173,9 +176,10 @@ needsValues |= type == HistoryEvent.Type.OK && UPDATES.contains(name(f));
                     + (format.equals("log") ? "; EDN and JSON must have no other text before the events" : ""));
         }
         if (needsValues && !hasValues) {
-throw new MalformedHistoryException("the history has updates, but no event has the key \"value\"; put arguments and results there");
-}
-return new Recording(
+            throw new MalformedHistoryException(
+                    "the history has updates, but no event has the key \"value\"; put arguments and results there");
+        }
+        return new Recording(
                 builder.finish(), failed, format, new Recording.Declared(declaredObject, declaredInitial), places);
     }
 

@@ -91,8 +91,10 @@ final class JsonEvents {
             } else if (EventCollector.FIELDS.contains(name)) {
                 fields.put(name, value());
             } else {
-                if (EventCollector.isMisspelled(name)) { fields.put(name, null); }
-in.skipChildren();
+                if (EventCollector.isMisspelled(name)) {
+                    fields.put(name, null);
+                }
+                in.skipChildren();
             }
         }
         if (events.isOfClient(fields)) {

@@ -194,9 +194,9 @@ class InterpretationTest {
     @ParameterizedTest
     @CsvSource({
         "{:process 0 :type :invoke :f :add :Value 1}, expected the key \"value\"",
-"'{\"process\":0,\"type\":\"invoke\",\"f\":\"add\",\"Key\":1}', expected the key \"key\"",
-"{:process 0 :type :invoke :f :write :val 1} {:process 0 :type :ok :f :write}, no event has the key",
-"{:history []}, expected an event with :process",
+        "'{\"process\":0,\"type\":\"invoke\",\"f\":\"add\",\"Key\":1}', expected the key \"key\"",
+        "{:process 0 :type :invoke :f :write :val 1} {:process 0 :type :ok :f :write}, no event has the key",
+        "{:history []}, expected an event with :process",
         "Running {:process 0 :type :invoke :f :read}, no other text before the events",
         "{:process 0 :type :invoke :f :add :value 0.5} {:process 0 :type :ok :f :add}, expected an integer"
     })

@@ -44,7 +44,7 @@ public final class LockClient implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(1_500);
 
     private final ClusterClient cluster;
-private final AtomicBoolean warnedOfName = new AtomicBoolean();
+    private final AtomicBoolean warnedOfName = new AtomicBoolean();
     private final LockOptions options;
     private final ServiceContext context;
     private final Map<ThreadLock.Holder, Deque<HeldLock>> threadHolds = new ConcurrentHashMap<>();
@@ -191,9 +191,9 @@ private final AtomicBoolean warnedOfName = new AtomicBoolean();
 
     /** The result is completed by the client's own threads, so users must not attach callbacks to it. */
     private CompletableFuture<HeldLock> start(LockRequest request) {
-if (SavedText.hasInvisibleEnd(request.name()) && !warnedOfName.getAndSet(true)) {
-Logs.of(LockClient.class).warn("The lock {}", SavedText.describeInvisibleEnd(request.name()));
-}
+        if (SavedText.hasInvisibleEnd(request.name()) && !warnedOfName.getAndSet(true)) {
+            Logs.of(LockClient.class).warn("The lock {}", SavedText.describeInvisibleEnd(request.name()));
+        }
         LockOwner owner = LockOwner.self(request.owner() == null ? newOwner() : request.owner());
         CompletableFuture<HeldLock> result = new CompletableFuture<>();
         attempt(request, owner, cluster.runtime().clock().monotonicNanos(), result, true);

@@ -572,7 +572,10 @@ public final class ClientCore {
                 endUnlessLimitsChanged(first);
                 return;
             }
-            boolean revocable = known != null && first.code == ErrorCode.WRONG_IDENTITY && !Advice.isIn(first.message) && !UnexpectedKey.isIn(first.message);
+            boolean revocable = known != null
+                    && first.code == ErrorCode.WRONG_IDENTITY
+                    && !Advice.isIn(first.message)
+                    && !UnexpectedKey.isIn(first.message);
             String cause = revocable ? "; if this client's key was revoked, ask an administrator for a new one" : "";
             endAll(first.code, context.errors.withAdvice(first.message + cause));
         }

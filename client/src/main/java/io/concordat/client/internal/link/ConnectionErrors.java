@@ -158,8 +158,10 @@ public final class ConnectionErrors {
 
     public String withAdvice(String message) {
         if (allRefusedWith(ErrorCode.WRONG_CLUSTER) || (allFailed() && allRefusals(this::isOfAnotherCluster))) {
-return Advice.with(message, "It seems that another cluster runs at these addresses. Connect again with its directory;"
- + " after init, a restore or a recovery it has a new cluster.toml.");
+            return Advice.with(
+                    message,
+                    "It seems that another cluster runs at these addresses. Connect again with its directory;"
+                            + " after init, a restore or a recovery it has a new cluster.toml.");
         }
         if (allRefusedWith(ErrorCode.WRONG_CONFIGURATION)
                 || allRefusedWith(ErrorCode.WRONG_VERSION)
@@ -174,18 +176,25 @@ return Advice.with(message, "It seems that another cluster runs at these address
     }
 
     /** Under TLS the keys differ before the ids are compared. The key of another member shows a wrong address. */
-private boolean isOfAnotherCluster(Failure failure) {
-return failure.code == ErrorCode.WRONG_CLUSTER || (UnexpectedKey.isIn(failure.message)
- && (known == null || known.history().roster().members().stream().noneMatch(member -> UnexpectedKey.hasFound(failure.message, member.key()))));
-}
+    private boolean isOfAnotherCluster(Failure failure) {
+        return failure.code == ErrorCode.WRONG_CLUSTER
+                || (UnexpectedKey.isIn(failure.message)
+                        && (known == null
+                                || known.history().roster().members().stream()
+                                        .noneMatch(member -> UnexpectedKey.hasFound(failure.message, member.key()))));
+    }
 
-private boolean allRefusedWith(ErrorCode code) { return allRefusals(failure -> failure.code == code); }
+    private boolean allRefusedWith(ErrorCode code) {
+        return allRefusals(failure -> failure.code == code);
+    }
 
-/** False if there is none. */
-private boolean allRefusals(Predicate<Failure> test) {
-List<Failure> refusals = recent().values().stream().filter(failure -> failure.code != ErrorCode.CONNECTION_LOST).toList();
-return !refusals.isEmpty() && refusals.stream().allMatch(test);
-}
+    /** False if there is none. */
+    private boolean allRefusals(Predicate<Failure> test) {
+        List<Failure> refusals = recent().values().stream()
+                .filter(failure -> failure.code != ErrorCode.CONNECTION_LOST)
+                .toList();
+        return !refusals.isEmpty() && refusals.stream().allMatch(test);
+    }
 
     private SortedMap<Integer, Failure> recent() {
         long now = clock.monotonicNanos();

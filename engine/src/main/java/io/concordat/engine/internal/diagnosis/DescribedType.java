@@ -9,11 +9,19 @@ import java.util.Set;
 record DescribedType(String name, List<DescribedType> arguments) {
     /** Each of these types has the bytes of another. */
     private static final Map<String, String> SYNONYMS = Map.ofEntries(
-            Map.entry("Boolean", "boolean"), Map.entry("Character", "char"), Map.entry("Byte", "byte"),
-            Map.entry("Short", "short"), Map.entry("Integer", "int"), Map.entry("Long", "long"),
-            Map.entry("Float", "float"), Map.entry("Double", "double"), Map.entry("byte[]", "Bytes"),
-            Map.entry("char[]", "String"), Map.entry("OptionalInt", "Optional<int>"),
-            Map.entry("OptionalLong", "Optional<long>"), Map.entry("OptionalDouble", "Optional<double>"));
+            Map.entry("Boolean", "boolean"),
+            Map.entry("Character", "char"),
+            Map.entry("Byte", "byte"),
+            Map.entry("Short", "short"),
+            Map.entry("Integer", "int"),
+            Map.entry("Long", "long"),
+            Map.entry("Float", "float"),
+            Map.entry("Double", "double"),
+            Map.entry("byte[]", "Bytes"),
+            Map.entry("char[]", "String"),
+            Map.entry("OptionalInt", "Optional<int>"),
+            Map.entry("OptionalLong", "Optional<long>"),
+            Map.entry("OptionalDouble", "Optional<double>"));
 
     /** In each list, a type reads all values of those before it. */
     private static final Set<List<String>> WIDENINGS = Set.of(
@@ -49,11 +57,14 @@ record DescribedType(String name, List<DescribedType> arguments) {
     boolean reads(DescribedType stored) {
         String from = stored.family();
         String to = family();
-        return from.equals(to) || WIDENINGS.stream().anyMatch(order -> order.contains(from) && order.indexOf(from) < order.indexOf(to));
+        return from.equals(to)
+                || WIDENINGS.stream()
+                        .anyMatch(order -> order.contains(from) && order.indexOf(from) < order.indexOf(to));
     }
 
     /** The implementations of a collection read each other's bytes. */
     private String family() {
-        return name.replaceFirst("#\\d+$", "").replaceFirst("^(Array|Linked|Hash|Tree|Sorted|Navigable|Enum)+(?=(List|Set|Map)$)", "");
+        return name.replaceFirst("#\\d+$", "")
+                .replaceFirst("^(Array|Linked|Hash|Tree|Sorted|Navigable|Enum)+(?=(List|Set|Map)$)", "");
     }
 }

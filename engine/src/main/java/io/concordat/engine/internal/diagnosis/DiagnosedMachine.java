@@ -38,7 +38,7 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
     private final SkipsTime time;
     private final SortedMap<Bytes, Write> writes = new TreeMap<>();
     private @Nullable RecordFormats formats;
-private boolean opening;
+    private boolean opening;
     private @Nullable StoreState store;
     private @Nullable Bytes lastCommand;
     private long clusterNanos = -1;
@@ -79,13 +79,15 @@ private boolean opening;
         timersKnown = false;
         Call call = comparison.opensFirst(member) ? new Call("open() at index", 0, Bytes.EMPTY, 0) : null;
         Set<OpenedMap> maps = new LinkedHashSet<>();
-Consumer<OpenedMap> opened = map -> {
-// A machine may also create a map for each command.
-if (opening) { maps.add(map); }
-};
+        Consumer<OpenedMap> opened = map -> {
+            // A machine may also create a map for each command.
+            if (opening) {
+                maps.add(map);
+            }
+        };
         KeyedState recording = new RecordingState(state, Bytes.EMPTY, writes, opened);
         Runnable open = () -> run("open", call, () -> machine.open(recording));
-opening = true;
+        opening = true;
         store = StoreState.of(durableStore());
         if (store == null) {
             open.run();
@@ -93,7 +95,8 @@ opening = true;
             store.opening(stored -> new RecordingState(stored, IN_STORE, writes, opened), open);
         }
         opening = false;
-if (formats != null) { formats.opened(machine, maps);
+        if (formats != null) {
+            formats.opened(machine, maps);
         }
     }
 

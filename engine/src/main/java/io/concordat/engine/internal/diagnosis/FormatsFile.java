@@ -22,20 +22,23 @@ import java.util.stream.Stream;
 final class FormatsFile {
     private static final Pattern LINE = Pattern.compile("version (.*?) \\| (.*?) \\| (.*?) \\| ?(.*)", Pattern.DOTALL);
     private static final Pattern DIGITS = Pattern.compile("\\d{1,20}");
-    private static final Comparator<String> OLDEST_FIRST = Comparator.comparing(version ->
-            DIGITS.matcher(version).replaceAll(number -> "0".repeat(20 - number.group().length()) + number.group()));
+    private static final Comparator<String> OLDEST_FIRST = Comparator.comparing(version -> DIGITS.matcher(version)
+            .replaceAll(number -> "0".repeat(20 - number.group().length()) + number.group()));
 
     private final List<String> text;
 
     private record Line(String version, String subject, String part, String description) {
         static Optional<Line> parse(String text) {
             Matcher line = LINE.matcher(text.strip());
-            return line.matches() ? Optional.of(new Line(line.group(1), line.group(2), line.group(3), line.group(4))) : Optional.empty();
+            return line.matches()
+                    ? Optional.of(new Line(line.group(1), line.group(2), line.group(3), line.group(4)))
+                    : Optional.empty();
         }
 
         @Override
         public String toString() {
-            return String.join(" | ", "version " + version, subject, part, description).strip();
+            return String.join(" | ", "version " + version, subject, part, description)
+                    .strip();
         }
     }
 
@@ -43,15 +46,21 @@ final class FormatsFile {
         this.text = new ArrayList<>(text);
     }
 
-    List<String> text() { return text; }
+    List<String> text() {
+        return text;
+    }
 
     boolean hasLine(String line) {
         return text.stream().anyMatch(each -> each.strip().equals(line));
     }
 
-    void addLine(String line) { text.add(line); }
+    void addLine(String line) {
+        text.add(line);
+    }
 
-    boolean hasVersion(String version) { return !linesOf(version).isEmpty(); }
+    boolean hasVersion(String version) {
+        return !linesOf(version).isEmpty();
+    }
 
     /** Release 0.7 wrote no layouts and no substitutes, and merged types with the same simple name. */
     boolean hasFirstNotation(String version) {
@@ -69,15 +78,21 @@ final class FormatsFile {
     List<StoredFormat> before(String version, Collection<StoredFormat> present) {
         List<Line> previous = lines().map(Line::version)
                 .filter(each -> OLDEST_FIRST.compare(each, version) < 0)
-                .max(OLDEST_FIRST).map(this::linesOf).orElse(List.of());
+                .max(OLDEST_FIRST)
+                .map(this::linesOf)
+                .orElse(List.of());
         List<StoredFormat> formats = new ArrayList<>();
-        previous.stream().collect(Collectors.groupingBy(Line::subject, TreeMap::new, Collectors.toList())).forEach((subject, lines) -> {
-            SortedMap<String, String> parts = new TreeMap<>();
-            lines.forEach(line -> parts.put(line.part, line.description));
-            boolean mixed = parts.size() < lines.size() || (hasFirstNotation(lines.get(0).version)
- && present.stream().anyMatch(each -> each.subject().equals(subject) && each.hasNamesakes()));
-formats.add(new StoredFormat(subject, mixed ? new TreeMap<>() : parts));
-        });
+        previous.stream()
+                .collect(Collectors.groupingBy(Line::subject, TreeMap::new, Collectors.toList()))
+                .forEach((subject, lines) -> {
+                    SortedMap<String, String> parts = new TreeMap<>();
+                    lines.forEach(line -> parts.put(line.part, line.description));
+                    boolean mixed = parts.size() < lines.size()
+                            || (hasFirstNotation(lines.get(0).version)
+                                    && present.stream()
+                                            .anyMatch(each -> each.subject().equals(subject) && each.hasNamesakes()));
+                    formats.add(new StoredFormat(subject, mixed ? new TreeMap<>() : parts));
+                });
         return formats;
     }
 
@@ -89,10 +104,15 @@ formats.add(new StoredFormat(subject, mixed ? new TreeMap<>() : parts));
                         .map(part -> new Line(version, format.subject(), part.getKey(), part.getValue())))
                 // A name may contain the separator, so both sides of the comparison are split alike.
                 .flatMap(line -> Line.parse(line.toString()).stream())
-                .distinct().sorted(Comparator.comparing(Line::toString)).toList();
-        List<String> changes = before.isEmpty() ? List.of()
+                .distinct()
+                .sorted(Comparator.comparing(Line::toString))
+                .toList();
+        List<String> changes = before.isEmpty()
+                ? List.of()
                 : changes(before, hasFirstNotation(version) ? inFirstNotation(now, before) : now, formats);
-        text.removeIf(each -> Line.parse(each).filter(line -> line.version.equals(version) && !now.contains(line)).isPresent());
+        text.removeIf(each -> Line.parse(each)
+                .filter(line -> line.version.equals(version) && !now.contains(line))
+                .isPresent());
         if (!now.isEmpty() && !hasLine(notationOf(version))) {
             text.add(notationOf(version));
         }
@@ -102,29 +122,42 @@ formats.add(new StoredFormat(subject, mixed ? new TreeMap<>() : parts));
 
     /** A layout may get new names and further constants, because neither changes its bytes. */
     private static List<String> changes(List<Line> before, List<Line> now, Collection<StoredFormat> formats) {
-        List<Line> removed = before.stream().filter(line -> !now.contains(line) && !isRenamed(line, formats)).toList();
-        Stream<Line> added = now.stream().filter(line -> !before.contains(line))
+        List<Line> removed = before.stream()
+                .filter(line -> !now.contains(line) && !isRenamed(line, formats))
+                .toList();
+        Stream<Line> added = now.stream()
+                .filter(line -> !before.contains(line))
                 .filter(line -> !LayoutFormat.isPart(line.part) || !removed.isEmpty());
-        return Stream.concat(removed.stream().map(line -> "- " + line), added.map(line -> "+ " + line)).toList();
+        return Stream.concat(removed.stream().map(line -> "- " + line), added.map(line -> "+ " + line))
+                .toList();
     }
 
     private static boolean isRenamed(Line line, Collection<StoredFormat> formats) {
-        return LayoutFormat.isPart(line.part) && formats.stream().anyMatch(format ->
-                format.subject().equals(line.subject) && LayoutFormat.keeps(format.parts(), line.part, line.description));
+        return LayoutFormat.isPart(line.part)
+                && formats.stream()
+                        .anyMatch(format -> format.subject().equals(line.subject)
+                                && LayoutFormat.keeps(format.parts(), line.part, line.description));
     }
 
     /** Of merged parts with one name, that notation has only one. */
     private static List<Line> inFirstNotation(List<Line> lines, List<Line> recorded) {
         Map<List<String>, List<Line>> merged = lines.stream()
                 .filter(line -> !line.subject.startsWith(StoredFormat.KEY) && !line.part.endsWith("(written as)"))
-                .map(line -> recorded.contains(line) ? line : new Line(line.version, line.subject, plain(line.part), plain(line.description)))
-                .collect(Collectors.groupingBy(line -> List.of(line.subject, line.part), LinkedHashMap::new, Collectors.toList()));
+                .map(line -> recorded.contains(line)
+                        ? line
+                        : new Line(line.version, line.subject, plain(line.part), plain(line.description)))
+                .collect(Collectors.groupingBy(
+                        line -> List.of(line.subject, line.part), LinkedHashMap::new, Collectors.toList()));
         return merged.values().stream()
-                .flatMap(same -> same.stream().anyMatch(recorded::contains) ? same.stream().filter(recorded::contains) : same.stream())
+                .flatMap(same -> same.stream().anyMatch(recorded::contains)
+                        ? same.stream().filter(recorded::contains)
+                        : same.stream())
                 .toList();
     }
 
-    private static String plain(String names) { return names.replaceAll("#\\d+", ""); }
+    private static String plain(String names) {
+        return names.replaceAll("#\\d+", "");
+    }
 
     private List<Line> linesOf(String version) {
         return lines().filter(line -> line.version.equals(version)).distinct().toList();

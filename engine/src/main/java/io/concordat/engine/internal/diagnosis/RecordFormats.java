@@ -40,7 +40,8 @@ public final class RecordFormats {
         }
 
         String message() {
-            return "The " + subject + " holds " + parts + ", which the new code of version " + version + " does not read.";
+            return "The " + subject + " holds " + parts + ", which the new code of version " + version
+                    + " does not read.";
         }
     }
 
@@ -51,10 +52,13 @@ public final class RecordFormats {
         for (OpenedMap map : maps) {
             Optional<MapFormat> values = MapFormat.of(machine, map.name, map.values);
             values.flatMap(MapFormat::mistake).ifPresent(mistakes::add);
-            formats.add(StoredFormat.ofValues(map.name, values.map(MapFormat::parts).orElseGet(TreeMap::new)));
-            MapFormat.of(machine, map.name, map.keys).ifPresent(keys -> formats.add(StoredFormat.ofKeys(map.name, keys.parts())));
+            formats.add(
+                    StoredFormat.ofValues(map.name, values.map(MapFormat::parts).orElseGet(TreeMap::new)));
+            MapFormat.of(machine, map.name, map.keys)
+                    .ifPresent(keys -> formats.add(StoredFormat.ofKeys(map.name, keys.parts())));
         }
-        Set<StoredFormat> previous = versions.getOrDefault(version, versions.values().stream().reduce(Set.of(), (older, newer) -> newer));
+        Set<StoredFormat> previous =
+                versions.getOrDefault(version, versions.values().stream().reduce(Set.of(), (older, newer) -> newer));
         losses.addAll(losses(previous, version, formats));
         previous.stream()
                 .filter(old -> formats.contains(old) && !previous.containsAll(sameSubject(old, formats)))
@@ -71,7 +75,9 @@ public final class RecordFormats {
                 found.add(new Loss(version, stored.subject(), "entries under that name"));
             } else if (!converted.contains(stored)) {
                 readers.stream()
-                        .map(each -> each.parts().isEmpty() ? Set.<String>of() : UnreadParts.of(stored.parts(), each.parts()))
+                        .map(each -> each.parts().isEmpty()
+                                ? Set.<String>of()
+                                : UnreadParts.of(stored.parts(), each.parts()))
                         .min(Comparator.comparingInt(Set::size))
                         .filter(unread -> !unread.isEmpty())
                         .ifPresent(unread -> found.add(new Loss(version, stored.subject(), unread.toString())));
@@ -82,12 +88,17 @@ public final class RecordFormats {
 
     /** A version may give up a map. But if a new map has the same format, it probably expects the old entries. */
     private static boolean isRenamed(StoredFormat map, Collection<StoredFormat> previous, Set<StoredFormat> formats) {
-        return map.isOfValues() && formats.stream().anyMatch(each -> each.isOfValues()
-                && sameSubject(each, previous).isEmpty() && UnreadParts.of(map.parts(), each.parts()).isEmpty());
+        return map.isOfValues()
+                && formats.stream()
+                        .anyMatch(each -> each.isOfValues()
+                                && sameSubject(each, previous).isEmpty()
+                                && UnreadParts.of(map.parts(), each.parts()).isEmpty());
     }
 
     private static List<StoredFormat> sameSubject(StoredFormat format, Collection<StoredFormat> among) {
-        return among.stream().filter(each -> each.subject().equals(format.subject())).toList();
+        return among.stream()
+                .filter(each -> each.subject().equals(format.subject()))
+                .toList();
     }
 
     /**
@@ -102,8 +113,10 @@ public final class RecordFormats {
         versions.forEach((version, maps) -> {
             List<StoredFormat> formats = new ArrayList<>(maps);
             if (codec != null) {
-                formats.add(new StoredFormat("requests", codec.requests().asOf(version).describeFormat()));
-                formats.add(new StoredFormat("replies", codec.replies().asOf(version).describeFormat()));
+                formats.add(new StoredFormat(
+                        "requests", codec.requests().asOf(version).describeFormat()));
+                formats.add(new StoredFormat(
+                        "replies", codec.replies().asOf(version).describeFormat()));
             }
             List<String> changes = file.update(version, formats);
             if (!changes.isEmpty()) {
@@ -122,18 +135,22 @@ public final class RecordFormats {
     private List<String> unacceptedLosses(FormatsFile file) {
         Set<Loss> all = new LinkedHashSet<>(losses);
         // A test that begins with a new version has its predecessor only in the file.
-        versions.entrySet().stream().findFirst()
+        versions.entrySet().stream()
+                .findFirst()
                 .filter(first -> !file.hasVersion(first.getKey()))
-                .ifPresent(first -> all.addAll(losses(file.before(first.getKey(), first.getValue()), first.getKey(), first.getValue())));
+                .ifPresent(first -> all.addAll(
+                        losses(file.before(first.getKey(), first.getValue()), first.getKey(), first.getValue())));
         all.removeIf(loss -> file.hasLine(loss.acceptance()));
         List<String> messages = new ArrayList<>();
         for (Loss loss : all) {
             if (file.hasFirstNotation(loss.version)) {
                 // This version has passed a weaker check, and may be deployed already.
-                LoggerFactory.getLogger(RecordFormats.class).warn("{} Check that no such data is stored.", loss.message());
+                LoggerFactory.getLogger(RecordFormats.class)
+                        .warn("{} Check that no such data is stored.", loss.message());
                 file.addLine(loss.acceptance());
             } else {
-                messages.add(loss.message() + " Keep the old names and types, or use @JsonAlias or @JsonIgnoreProperties"
+                messages.add(loss.message()
+                        + " Keep the old names and types, or use @JsonAlias or @JsonIgnoreProperties"
                         + " for a component. If nothing is lost, add this line to the file:\n" + loss.acceptance());
             }
         }

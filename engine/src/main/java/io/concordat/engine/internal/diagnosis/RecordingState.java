@@ -38,9 +38,13 @@ final class RecordingState implements KeyedState, ReadableState, WatchedState {
     }
 
     @Override
-public void misused(String mistake) { if (state instanceof WatchedState watched) { watched.misused(mistake); } }
+    public void misused(String mistake) {
+        if (state instanceof WatchedState watched) {
+            watched.misused(mistake);
+        }
+    }
 
-@Override
+    @Override
     public KeyedState ownedBy(StateMachine service) {
         return new RecordingState(WatchedState.of(service, state), scope, writes, maps);
     }

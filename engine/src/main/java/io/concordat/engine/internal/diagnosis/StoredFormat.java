@@ -9,7 +9,7 @@ import java.util.SortedMap;
  */
 record StoredFormat(String subject, SortedMap<String, String> parts) {
     static final String KEY = "key of ";
-private static final String MAP = "map '";
+    private static final String MAP = "map '";
 
     static StoredFormat ofValues(String map, SortedMap<String, String> parts) {
         return new StoredFormat(MAP + map + "'", parts);
@@ -23,6 +23,8 @@ private static final String MAP = "map '";
         return subject.startsWith(MAP);
     }
 
-/** Whether two of its types have the same simple name. */
-boolean hasNamesakes() { return parts.keySet().stream().anyMatch(part -> part.contains("#")); }
+    /** Whether two of its types have the same simple name. */
+    boolean hasNamesakes() {
+        return parts.keySet().stream().anyMatch(part -> part.contains("#"));
+    }
 }

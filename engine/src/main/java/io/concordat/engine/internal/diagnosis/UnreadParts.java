@@ -35,39 +35,50 @@ final class UnreadParts {
     }
 
     private void compareParts(String part, String successor) {
-    String before = stored.getOrDefault(part, "");
-    String now = read.get(successor);
-    boolean readable = LayoutFormat.isPart(part) ? LayoutFormat.keeps(read, part, before) : now != null && isReadable(before, now);
-    if (!readable) {
-        unread.add(now == null ? part : part + " (was " + before + ", is " + now + ")");
+        String before = stored.getOrDefault(part, "");
+        String now = read.get(successor);
+        boolean readable = LayoutFormat.isPart(part)
+                ? LayoutFormat.keeps(read, part, before)
+                : now != null && isReadable(before, now);
+        if (!readable) {
+            unread.add(now == null ? part : part + " (was " + before + ", is " + now + ")");
+        }
     }
-}
 
-private boolean isReadable(String before, String now) {
-    if (before.equals("ignored") || now.equals("ignored")) {
-        return true;
+    private boolean isReadable(String before, String now) {
+        if (before.equals("ignored") || now.equals("ignored")) {
+            return true;
+        }
+        if (before.startsWith("constant ") || now.startsWith("constant ")) {
+            // Values hold the name of a constant, so its position may change.
+            return Stream.of(before, now).allMatch(each -> each.matches("(constant|alias) .*"));
+        }
+        return compareTypes(typeIn(before), typeIn(now));
     }
-    if (before.startsWith("constant ") || now.startsWith("constant ")) {
-        // Values hold the name of a constant, so its position may change.
-        return Stream.of(before, now).allMatch(each -> each.matches("(constant|alias) .*"));
-    }
-    return compareTypes(typeIn(before), typeIn(now));
-}
 
-/** False if the types themselves do not fit. A type that has parts is judged by those. */
-private boolean compareTypes(DescribedType type, DescribedType successor) {
-    List<String> parts = stored.keySet().stream().filter(part -> part.startsWith(type.name() + ".")).toList();
-    if (compared.add(List.of(type.name(), successor.name()))) {
-        parts.forEach(part -> compareParts(part, successor.name() + part.substring(type.name().length())));
+    /** False if the types themselves do not fit. A type that has parts is judged by those. */
+    private boolean compareTypes(DescribedType type, DescribedType successor) {
+        List<String> parts = stored.keySet().stream()
+                .filter(part -> part.startsWith(type.name() + "."))
+                .toList();
+        if (compared.add(List.of(type.name(), successor.name()))) {
+            parts.forEach(part -> compareParts(
+                    part, successor.name() + part.substring(type.name().length())));
+        }
+        boolean fits = !parts.isEmpty() || successor.reads(type);
+        for (int i = 0;
+                fits
+                        && i
+                                < Math.min(
+                                        type.arguments().size(),
+                                        successor.arguments().size());
+                i++) {
+            fits = compareTypes(type.arguments().get(i), successor.arguments().get(i));
+        }
+        return fits;
     }
-    boolean fits = !parts.isEmpty() || successor.reads(type);
-    for (int i = 0; fits && i < Math.min(type.arguments().size(), successor.arguments().size()); i++) {
-        fits = compareTypes(type.arguments().get(i), successor.arguments().get(i));
-    }
-    return fits;
-}
 
-private static DescribedType typeIn(String description) {
-    return DescribedType.parse(description.replaceFirst("^(alias|case) ", ""));
-}
+    private static DescribedType typeIn(String description) {
+        return DescribedType.parse(description.replaceFirst("^(alias|case) ", ""));
+    }
 }

@@ -23,9 +23,11 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
     }
 
     @Override
-public void misused(String mistake) { calls.refuseOrWarn(mistake); }
+    public void misused(String mistake) {
+        calls.refuseOrWarn(mistake);
+    }
 
-@Override
+    @Override
     public KeyedState ownedBy(StateMachine service) {
         return new GuardedState(state, takesWrite, calls, service);
     }

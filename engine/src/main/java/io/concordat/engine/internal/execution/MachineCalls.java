@@ -24,7 +24,7 @@ public final class MachineCalls {
     private static final Logger LOG = Logs.of(MachineCalls.class);
     private static final int MAX_PLACES = 1_000;
     private static final int REFUSES_MISUSE_SINCE_REVISION = 8;
-private static final int POLLS = 1_000;
+    private static final int POLLS = 1_000;
     private static final long POLL_NANOS = 1_000_000;
 
     private final String group;
@@ -39,7 +39,7 @@ private static final int POLLS = 1_000;
     private BooleanSupplier unsettled = () -> false;
     private volatile boolean hasFailed;
     private @Nullable OldRevisionCall old;
-private boolean refusesMisuse;
+    private boolean refusesMisuse;
     private volatile @Nullable StoreState store;
 
     /** One call; {@code number} tells it from earlier ones. */
@@ -61,7 +61,7 @@ private boolean refusesMisuse;
 
     /** Further calls work for a log of this engine revision, and have reached {@code index}. */
     void follow(int revision, LongSupplier index) {
-refusesMisuse = revision >= REFUSES_MISUSE_SINCE_REVISION;
+        refusesMisuse = revision >= REFUSES_MISUSE_SINCE_REVISION;
         old = revision > OldRevisionCall.LAST_REVISION
                 ? null
                 : new OldRevisionCall(revision, what -> reportIrregular(what, index.getAsLong()));
@@ -281,15 +281,17 @@ refusesMisuse = revision >= REFUSES_MISUSE_SINCE_REVISION;
     }
 
     /** Only a request fails, because a failure of {@code open} or of a timer would hold up the group. */
-void refuseOrWarn(String mistake) {
-Call call = running;
-if (refusesMisuse && call != null && (call.method().equals("apply") || call.method().equals("query"))) {
-throw new IllegalArgumentException(mistake);
-}
-warn(mistake);
-}
+    void refuseOrWarn(String mistake) {
+        Call call = running;
+        if (refusesMisuse
+                && call != null
+                && (call.method().equals("apply") || call.method().equals("query"))) {
+            throw new IllegalArgumentException(mistake);
+        }
+        warn(mistake);
+    }
 
-String group() {
+    String group() {
         return group;
     }
 

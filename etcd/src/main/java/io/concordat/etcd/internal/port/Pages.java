@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The pages that etcd's clients and their monitors read with a GET. */
 public final class Pages {
     private static final String LINEARIZABLE = "linearizable_read";
-private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*(\\d+) kB");
+    private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*(\\d+) kB");
     /** The checks of etcd's probes. Only {@link #LINEARIZABLE} can fail here: a wrong state also fails that one. */
     private static final Map<String, List<String>> CHECKS = Map.of(
             "/livez", List.of("serializable_read"),
@@ -80,27 +80,32 @@ private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*(\\d+) kB");
 
     /** Under etcd's names. The node's HTTP port has all other metrics. */
     private String metrics(boolean serves) {
-        String always = gauge("etcd_server_has_leader", serves ? 1 : 0) + gauge("process_resident_memory_bytes", residentBytes());
+        String always = gauge("etcd_server_has_leader", serves ? 1 : 0)
+                + gauge("process_resident_memory_bytes", residentBytes());
         if (!serves) {
             return always;
         }
         StoreView.Figures figures = store.newest().figures();
-        return always + gauge("etcd_debugging_mvcc_current_revision", figures.revision())
+        return always
+                + gauge("etcd_debugging_mvcc_current_revision", figures.revision())
                 + gauge("etcd_debugging_mvcc_compact_revision", Math.max(0, figures.compacted()))
                 + gauge("etcd_mvcc_db_total_size_in_bytes", figures.bytes())
                 + gauge("etcd_server_quota_backend_bytes", figures.rules().getQuotaBytes());
     }
 
     /** Only Linux tells it. Elsewhere the size of the heap is the nearest value. */
-private static long residentBytes() {
-long heap = Runtime.getRuntime().totalMemory();
-try {
-Matcher resident = RESIDENT.matcher(Files.readString(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1));
-return resident.find() ? Long.parseLong(resident.group(1)) << 10 : heap;
-} catch (IOException e) { return heap; }
-}
+    private static long residentBytes() {
+        long heap = Runtime.getRuntime().totalMemory();
+        try {
+            Matcher resident =
+                    RESIDENT.matcher(Files.readString(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1));
+            return resident.find() ? Long.parseLong(resident.group(1)) << 10 : heap;
+        } catch (IOException e) {
+            return heap;
+        }
+    }
 
-private static String gauge(String name, long value) {
+    private static String gauge(String name, long value) {
         return "# TYPE " + name + " gauge\n" + name + " " + value + "\n";
     }
 }

@@ -123,9 +123,11 @@ public final class EpochFiles {
                             new HostAddress(member.host(), member.peerPort())));
         }
         for (String entry : overrides.entries().keySet()) {
-MemberNames.misreadAsNumber(AddressOverrides.NAME, entry, known.roster().members()).ifPresent(LOG::warn);
-}
-List<String> unused = overrides.unused(known.roster().members());
+            MemberNames.misreadAsNumber(
+                            AddressOverrides.NAME, entry, known.roster().members())
+                    .ifPresent(LOG::warn);
+        }
+        List<String> unused = overrides.unused(known.roster().members());
         if (!unused.isEmpty()) {
             LOG.warn("{} lists {}, but no member has such a number or name.", AddressOverrides.NAME, unused);
         }

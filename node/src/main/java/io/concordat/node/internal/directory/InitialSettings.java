@@ -65,8 +65,10 @@ public record InitialSettings(List<GroupEntry> groups, Settings agreed) {
 
     /** {@code port} says where the port of a node is given. Throws {@link ConfigRefused}. */
     public static void checkNewNode(Map<String, String> own, String port) {
-        ReplaySettings.mistake(Settings.of(own), group -> true).ifPresent(mistake -> { throw ConfigRefused.usage(mistake, ""); });
-for (String key : List.of("listen", "http.listen")) {
+        ReplaySettings.mistake(Settings.of(own), group -> true).ifPresent(mistake -> {
+            throw ConfigRefused.usage(mistake, "");
+        });
+        for (String key : List.of("listen", "http.listen")) {
             String address = own.get(key);
             if (address != null && HostAddress.parse(address, -1).port() >= 0) {
                 throw ConfigRefused.usage(key + " = '" + address + "' has a port", "a host alone, and " + port);

@@ -224,13 +224,17 @@ public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
         return peerPort + 2;
     }
 
-/** The address that a program gives counts only when the directory is created. */
-public void warnUnlessAt(HostAddress given) {
-ClusterMember self = self(epochs().known());
-HostAddress address = new HostAddress(self.host(), self.peerPort());
-if (!address.equals(given)) {
-LoggerFactory.getLogger(NodeDirectory.class).warn("This node was given the address {}, but its cluster has it at {}. It uses that address until"
- + " it is moved, with `concordat member move` or in addresses.toml.", given, address);
-}
-}
+    /** The address that a program gives counts only when the directory is created. */
+    public void warnUnlessAt(HostAddress given) {
+        ClusterMember self = self(epochs().known());
+        HostAddress address = new HostAddress(self.host(), self.peerPort());
+        if (!address.equals(given)) {
+            LoggerFactory.getLogger(NodeDirectory.class)
+                    .warn(
+                            "This node was given the address {}, but its cluster has it at {}. It uses that address until"
+                                    + " it is moved, with `concordat member move` or in addresses.toml.",
+                            given,
+                            address);
+        }
+    }
 }

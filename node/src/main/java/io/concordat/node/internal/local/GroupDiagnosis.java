@@ -77,14 +77,19 @@ public final class GroupDiagnosis {
 
     /** As {@link TestCluster#assertCompatibleRecords}. */
     public void assertCompatibleRecords(Path file) throws IOException {
-        List<String> recorded = Files.exists(file) ? SavedText.decode(Files.readAllBytes(file)).lines().toList() : List.of();
-List<String> lines = formats.compare(recorded, codec);
-if (lines.equals(recorded)) { return; }
-if (recorded.isEmpty() || Files.isWritable(file)) {
-Files.write(file, lines);
-} else {
-LoggerFactory.getLogger(GroupDiagnosis.class).warn("{} is read-only and lacks some formats. Run this test where it can add them.", file);
-}
+        List<String> recorded = Files.exists(file)
+                ? SavedText.decode(Files.readAllBytes(file)).lines().toList()
+                : List.of();
+        List<String> lines = formats.compare(recorded, codec);
+        if (lines.equals(recorded)) {
+            return;
+        }
+        if (recorded.isEmpty() || Files.isWritable(file)) {
+            Files.write(file, lines);
+        } else {
+            LoggerFactory.getLogger(GroupDiagnosis.class)
+                    .warn("{} is read-only and lacks some formats. Run this test where it can add them.", file);
+        }
     }
 
     private synchronized void failed(FailedCall call) {

@@ -59,7 +59,7 @@ public final class SingleMemberPorts {
         }
         SingleMemberFile.delete(home);
         requireInForce(home, agreed);
-NodeDirectory.read(home, NodeFile.read(home).with(own)).warnUnlessAt(at);
+        NodeDirectory.read(home, NodeFile.read(home).with(own)).warnUnlessAt(at);
         return own;
     }
 
