@@ -12,6 +12,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
 import io.concordat.node.ClusterRestore;
 import io.concordat.node.PortAllocator;
+import io.concordat.node.RocksDbStore;
 import io.concordat.node.RunningNode;
 import io.concordat.services.ServiceCatalog;
 import java.io.IOException;
@@ -43,6 +44,8 @@ final class Sample implements AutoCloseable {
     private final Path directory;
     private final int firstPort = PortAllocator.freeRun(4 * PORTS_PER_NODE);
     private final List<Node> running = new ArrayList<>();
+    private final List<RocksDbStore> stores = new ArrayList<>();
+    private boolean fixed;
 
     /** Unpacks {@code RELEASE/NAME}. Only the ports are changed. */
     Sample(String name, Path directory) throws IOException {
@@ -102,8 +105,12 @@ final class Sample implements AutoCloseable {
         return !isFormatOne() && !name.startsWith("0.2");
     }
 
+    private boolean hasVisitors() {
+        return name.startsWith("0.7");
+    }
+
     boolean hasEtcdUsers() {
-        return hasDiary() && !name.startsWith("0.3");
+        return hasDiary() && !name.startsWith("0.3") && !hasVisitors();
     }
 
     boolean hasTypes() {
@@ -144,15 +151,25 @@ final class Sample implements AutoCloseable {
                     .self(List.of("a", "b", "c").get(homes().indexOf(home)))
                     .secret(secret);
         }
-        return start(withDiary(hasTypes() ? SampleTenants.hostTypes(builder, home) : builder, home));
+        return start(withStores(hasTypes() ? SampleTenants.hostTypes(builder, home) : builder, home));
     }
 
-    private NodeBuilder withDiary(NodeBuilder builder, Path home) throws IOException {
+    private NodeBuilder withStores(NodeBuilder builder, Path home) throws IOException {
         if (!hasDiary()) {
             return builder;
         }
+        if (hasVisitors()) {
+            RocksDbStore visitors = new RocksDbStore(home.resolveSibling(home.getFileName() + "-visitors"));
+            stores.add(visitors);
+            builder.host("visitors", () -> new Visitors(visitors, fixed));
+        }
         TextStore store = new TextStore(home.resolveSibling(home.getFileName() + "-store"));
         return builder.host("diary", () -> new Diary(store));
+    }
+
+    /** Whether the next starts run {@link Visitors} with its fix. */
+    void useFix(boolean used) {
+        fixed = used;
     }
 
     private Node start(NodeBuilder builder) throws StartRefused {
@@ -170,7 +187,7 @@ final class Sample implements AutoCloseable {
     Node startAlone(UnaryOperator<NodeBuilder> options) throws StartRefused, IOException {
         Path home = hasDiary() ? directory.resolve("alone") : directory;
         NodeBuilder builder = withOwnGroups(Concordat.node(home).raft("a=127.0.0.1:7400"));
-        return start(options.apply(withDiary(builder, home)));
+        return start(options.apply(withStores(builder, home)));
     }
 
     /** With the groups of a group of one. */
@@ -188,8 +205,14 @@ final class Sample implements AutoCloseable {
     }
 
     Ran run(String command) {
+        return runAs("", command);
+    }
+
+    /** With the key in the sample's folder {@code client}. */
+    Ran runAs(String client, String command) {
         List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
-        words.addAll(List.of("--timeout", "60s", "--cluster", directory.toString()));
+        words.addAll(List.of(
+                "--timeout", "60s", "--cluster", directory.resolve(client).toString()));
         return Ran.json(words.toArray(String[]::new));
     }
 
@@ -218,16 +241,20 @@ final class Sample implements AutoCloseable {
     }
 
     /** Stops all nodes at once; they can be started again. */
-    void stop() {
+    void stop() throws IOException {
         running.stream()
                 .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
                 .toList()
                 .forEach(CompletableFuture::join);
         running.clear();
+        for (RocksDbStore store : stores) {
+            store.close();
+        }
+        stores.clear();
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         stop();
     }
 }

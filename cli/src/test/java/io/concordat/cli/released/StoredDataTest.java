@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class StoredDataTest {
     @ParameterizedTest
-    @ValueSource(strings = {"0.2/raft-killed", "0.2/pbft-killed", "0.1/pbft-killed"})
+    @ValueSource(strings = {"0.2/raft-killed", "0.1/pbft-killed"})
     void aClusterContinuesWithEveryValue(String name, @TempDir Path directory) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             if (name.contains("pbft")) {
@@ -40,7 +40,13 @@ class StoredDataTest {
     @Tag("nightly")
     @ParameterizedTest
     @ValueSource(
-            strings = {"0.2/pbft-stopped", "0.1/raft-stopped", "0.2/raft-stopped", "0.1/raft-killed", "0.1/pbft-stopped"
+            strings = {
+                "0.2/pbft-stopped",
+                "0.1/raft-stopped",
+                "0.2/raft-stopped",
+                "0.2/pbft-killed",
+                "0.1/raft-killed",
+                "0.1/pbft-stopped"
             })
     void theOtherClustersContinueToo(String name, @TempDir Path directory) throws Exception {
         aClusterContinuesWithEveryValue(name, directory);

@@ -16,14 +16,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What releases since 0.4 have stored opens with every value, right and user, and goes on to the newest revision. */
+/** What releases 0.4 to 0.6 have stored opens with every value, right and user, and goes on to the newest revision. */
 @Tag("slow")
 class StoredRevisionFourAndLaterTest {
     @TempDir
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"0.4/pbft-killed, 4", "0.5/raft-stopped, 5", "0.6/raft-stopped, 6", "0.6/pbft-killed, 6"})
+    @CsvSource({"0.4/raft-killed, 4", "0.6/raft-stopped, 6"})
     void aClusterContinuesWithEveryValueAndIsUpgraded(String name, int revision) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.acceptCopies();
@@ -49,7 +49,14 @@ class StoredRevisionFourAndLaterTest {
 
     @Tag("nightly")
     @ParameterizedTest
-    @CsvSource({"0.4/raft-stopped, 4", "0.4/raft-killed, 4", "0.5/raft-killed, 5", "0.5/pbft-killed, 5"})
+    @CsvSource({
+        "0.4/raft-stopped, 4",
+        "0.4/pbft-killed, 4",
+        "0.5/raft-stopped, 5",
+        "0.5/raft-killed, 5",
+        "0.5/pbft-killed, 5",
+        "0.6/pbft-killed, 6"
+    })
     void theOtherClustersContinueToo(String name, int revision) throws Exception {
         aClusterContinuesWithEveryValueAndIsUpgraded(name, revision);
     }
@@ -117,12 +124,9 @@ class StoredRevisionFourAndLaterTest {
         }
     }
 
-    private void assertRightsAndUsers(Sample sample) throws Exception {
-        String billing = directory.resolve("billing").toString();
-        Ran.json("counter", "add", "billing/invoices", "--cluster", billing, "--timeout", "60s")
-                .exits(0);
-        Ran.json("counter", "get", "hits", "--cluster", billing, "--timeout", "60s")
-                .exits(8);
+    private static void assertRightsAndUsers(Sample sample) throws Exception {
+        sample.runAs("billing", "counter add billing/invoices").exits(0);
+        sample.runAs("billing", "counter get hits").exits(8);
         assertUsers(sample);
     }
 

@@ -28,13 +28,13 @@ class StoredRevisionThreeTest {
 
     @Tag("nightly")
     @ParameterizedTest
-    @ValueSource(strings = {"0.3/pbft-stopped"})
-    void theOtherClusterContinuesToo(String name) throws Exception {
+    @ValueSource(strings = {"0.3/raft-stopped", "0.3/pbft-stopped", "0.3/pbft-killed"})
+    void theOtherClustersContinueToo(String name) throws Exception {
         aClusterContinuesWithEveryValueAndIsUpgraded(name);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.3/raft-stopped", "0.3/raft-killed", "0.3/pbft-killed"})
+    @ValueSource(strings = "0.3/raft-killed")
     void aClusterContinuesWithEveryValueAndIsUpgraded(String name) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.acceptCopies();
@@ -80,7 +80,8 @@ class StoredRevisionThreeTest {
         "0.3/pbft-killed, 3",
         "0.4/pbft-killed, 0",
         "0.5/pbft-killed, 0",
-        "0.6/pbft-killed, 6"
+        "0.6/pbft-killed, 6",
+        "0.7/pbft-killed, 1"
     })
     void aReceiptStillProvesItsCommand(String name, long epoch) throws IOException {
         try (Sample sample = new Sample(name, directory)) {
