@@ -20,13 +20,12 @@ import io.concordat.change.internal.UnexecutedCommands;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
+import io.concordat.config.internal.AgreedLimits;
 import io.concordat.memory.internal.MemoryPlan;
-import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -451,15 +450,7 @@ public final class ConfigKeys {
 
     /** The bounds as the agreed settings have them. */
     public static Limits limits(Settings settings) {
-        Map<String, Integer> others = new TreeMap<>();
-        for (RecordComponent limit : Limits.class.getRecordComponents()) {
-            String key = limit.getName().replaceAll("(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
-            String value = settings.text("limits." + key, "");
-            if (!value.isEmpty()) {
-                others.put(limit.getName(), Math.toIntExact(Units.bytes(value)));
-            }
-        }
-        Limits limits = USUAL.with(others);
+        Limits limits = AgreedLimits.in(settings);
         refuse(CommandLimits.violation(limits));
         String belowBundle = UnexecutedCommands.violation(settings, limits);
         if (belowBundle != null) {

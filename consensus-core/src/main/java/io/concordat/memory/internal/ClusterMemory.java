@@ -1,10 +1,11 @@
 package io.concordat.memory.internal;
 
-import static io.concordat.memory.internal.MemorySetting.MIB;
-
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
+import io.concordat.config.Settings;
+import io.concordat.config.internal.AgreedLimits;
+import io.concordat.runtime.internal.PeerAccount;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -19,8 +20,8 @@ import java.util.function.ToLongFunction;
  * among 2f+1 reports each value lies between those of two correct voters.
  */
 public final class ClusterMemory {
-    /** About what a Byzantine member can make a node hold, with the default limits; see {@code PeerAccount}. */
-    private static final long OF_A_BYZANTINE_PEER = 100 * MIB;
+    /** The heap for a Byzantine peer is rounded up, so that the default limits give all releases the same plan. */
+    private static final long STEP = 10 * MemorySetting.MIB;
 
     private final Roster roster;
     private final SortedMap<Integer, MemoryReport> withLearners;
@@ -53,8 +54,9 @@ public final class ClusterMemory {
     }
 
     /** What a node uses without counting it in the check of its heap. */
-    long uncounted() {
-        return attested(MemoryReport::keptChanges) + (roster.oneCorrect() - 1) * OF_A_BYZANTINE_PEER;
+    long uncounted(Settings agreed) {
+        long ofPeer = (PeerAccount.capacity(AgreedLimits.in(agreed)) + STEP - 1) / STEP * STEP;
+        return attested(MemoryReport::keptChanges) + (roster.oneCorrect() - 1) * ofPeer;
     }
 
     /** The members that claim a heap below {@code demand}. */

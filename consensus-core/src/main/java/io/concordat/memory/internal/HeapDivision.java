@@ -51,7 +51,9 @@ record HeapDivision(Configuration present, Configuration added, ClusterMemory me
      */
     private long margin(long forStates) {
         long free = Math.max(0, HeapDemand.of(present).spare(memory.heap()));
-        return memory.isIncomplete() ? free : Math.min(free, Math.min(memory.uncounted(), forStates / 3));
+        return memory.isIncomplete()
+                ? free
+                : Math.min(free, Math.min(memory.uncounted(added.settings()), forStates / 3));
     }
 
     private Settings limitedTo(long state) {

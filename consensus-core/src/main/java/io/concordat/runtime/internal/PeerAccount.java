@@ -2,6 +2,7 @@ package io.concordat.runtime.internal;
 
 import io.concordat.config.Limits;
 import io.concordat.runtime.Budget;
+import java.util.stream.Stream;
 
 /** The memory that one peer may fill at a node, and the answers that it may ask for, in all groups. Thread-safe. */
 public final class PeerAccount {
@@ -33,6 +34,15 @@ public final class PeerAccount {
         queued.resize(2 * window, groups);
         early.resize(window, groups);
         proposals.resize(Math.max(limits.pendingBytes(), 16L * limits.batchBytes()), groups);
+    }
+
+    /** About the most that a peer can fill with any number of groups. Each purpose may be exceeded by one message. */
+    public static long capacity(Limits limits) {
+        PeerAccount empty = new PeerAccount(limits, 1);
+        return empty.unverified.mostAtOnce()
+                + Stream.of(empty.queued, empty.early, empty.proposals)
+                        .mapToLong(memory -> memory.capacity() + limits.peerFrameBytes())
+                        .sum();
     }
 
     public long heldBytes() {

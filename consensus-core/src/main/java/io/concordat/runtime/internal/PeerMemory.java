@@ -13,7 +13,15 @@ public final class PeerMemory {
 
     void resize(long bytes, int groups) {
         whole.resize(bytes);
-        reserve = bytes / 4 / Math.max(1, groups);
+        reserve = allReserves() / Math.max(1, groups);
+    }
+
+    long capacity() {
+        return whole.mostAtOnce() + allReserves();
+    }
+
+    private long allReserves() {
+        return whole.mostAtOnce() / 4;
     }
 
     long taken() {

@@ -23,6 +23,9 @@ import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.config.Settings;
+import io.concordat.config.internal.AgreedLimits;
+import io.concordat.runtime.internal.PeerAccount;
+import io.concordat.runtime.internal.PeerMemory;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -214,6 +217,26 @@ class MemoryPlanTest {
                 .isEqualTo(1);
         assertThatThrownBy(() -> created(eight, 220, memory(eight, 512, GroupUse.NONE)))
                 .hasMessageContaining("jvm.heap");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1536KiB, 98", "32MiB, 639"})
+    void aDivisionLeavesFreeWhatAByzantineMemberCanFill(String command, long documented) {
+        Settings agreed = MemoryPlan.changed(Settings.NONE, Map.of(CommandLimits.KEY, command, STATE.key, "1GiB"));
+        Configuration first = cluster("pbft", agreed);
+        PeerAccount account = new PeerAccount(AgreedLimits.in(agreed), 8);
+        account.unverified.add(account.unverified.left());
+        for (PeerMemory memory : List.of(account.queued, account.early, account.proposals)) {
+            for (int group = 0; group < 8; group++) {
+                PeerMemory.Part part = memory.newPart();
+                while (part.take(MIB / 16)) {}
+            }
+        }
+
+        Configuration next = created(first, 7, memory(first, 4_096, GroupUse.NONE));
+
+        assertThat(HeapDemand.of(next).spare(4_096 * MIB)).isGreaterThan(account.heldBytes());
+        assertThat(PeerAccount.capacity(AgreedLimits.in(agreed)) / MIB).isEqualTo(documented);
     }
 
     @Test
