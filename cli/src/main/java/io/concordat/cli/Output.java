@@ -1,6 +1,7 @@
 package io.concordat.cli;
 
 import io.concordat.cli.internal.PlainText;
+import io.concordat.cli.internal.TextTable;
 import io.concordat.files.OutputFile;
 import io.concordat.node.Json;
 import java.io.Console;
@@ -12,13 +13,11 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Writes results to stdout, as text or as JSON; mixed into every command. */
@@ -92,10 +91,11 @@ public final class Output {
             Set<String> columns = new LinkedHashSet<>();
             rows.forEach(row -> columns.addAll(row.keySet()));
             if (terminal(STDOUT)) {
-                table(columns, rows);
+                table(TextTable.lines(columns, rows, Integer.MAX_VALUE));
             } else {
-                rows.forEach(row ->
-                        out().println(columns.stream().map(c -> text(row, c)).collect(Collectors.joining("\t"))));
+                rows.forEach(row -> out().println(columns.stream()
+                        .map(c -> TextTable.text(row, c))
+                        .collect(Collectors.joining("\t"))));
             }
         }
         out().flush();
@@ -119,31 +119,16 @@ public final class Output {
         return failure.exit();
     }
 
-    private static void table(Set<String> columns, List<? extends Map<String, ?>> rows) {
-        List<StringBuilder> lines =
-                Stream.generate(StringBuilder::new).limit(rows.size() + 1).toList();
-        for (String column : columns) {
-            List<String> cells = new ArrayList<>(List.of(column));
-            rows.forEach(row -> cells.add(cell(row, column)));
-            int width = cells.stream().mapToInt(String::length).max().orElse(0);
-            for (int i = 0; i < cells.size(); i++) {
-                lines.get(i)
-                        .append(cells.get(i))
-                        .append(" ".repeat(width - cells.get(i).length() + 2));
-            }
-        }
-        String head = lines.get(0).toString().stripTrailing();
-        out().println(colour() ? BOLD + head + PLAIN : head);
-        lines.stream().skip(1).forEach(line -> out().println(line.toString().stripTrailing()));
+    /** Whether results go to a person, as text on a terminal. */
+    public boolean showsTables() {
+        return !json() && terminal(STDOUT);
     }
 
-    private static String cell(Map<String, ?> row, String column) {
-        String text = text(row, column);
-        return column.endsWith("Hash") && text.length() > 16 ? text.substring(0, 16) + "…" : text;
-    }
-
-    private static String text(Map<String, ?> row, String column) {
-        return row.containsKey(column) ? PlainText.line(String.valueOf(row.get(column))) : "";
+    /** Prints lines that are laid out already. The first is the head. */
+    public static void table(List<String> lines) {
+        out().println(colour() ? BOLD + lines.get(0) + PLAIN : lines.get(0));
+        lines.stream().skip(1).forEach(out()::println);
+        out().flush();
     }
 
     public static PrintStream out() {

@@ -9,6 +9,7 @@ import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand.ClientCommand;
+import io.concordat.cli.internal.PlainText;
 import io.concordat.cli.internal.VersionColumns;
 import io.concordat.client.Proofs;
 import io.concordat.error.ErrorCode;
@@ -26,6 +27,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,8 +36,9 @@ import picocli.CommandLine.Option;
 /** What every node reports. */
 @Command(
         name = "status",
-        description = "Print one line for each node and group, with role, term, indexes, state hash, readiness,"
-                + " metrics, release and versions.",
+        description =
+                "Print one line for each node and group, with role, term, index, state hash, release and readiness,"
+                        + " and explain each problem. Pipes and JSON also get all metrics and versions.",
         footer = {
             "",
             "Examples:",
@@ -50,19 +53,30 @@ public final class StatusCommand extends ClientCommand {
     @Option(names = "--watch", description = "Repeat every second, until interrupted.")
     private boolean watch;
 
+    @Option(names = "--wide", description = "On a terminal, show all columns and whole names.")
+    private boolean wide;
+
     @Override
     public Integer call() {
+        boolean summary = output.showsTables() && !wide;
+        Consumer<String> warn =
+                summary ? text -> PlainText.wrapped(text, StatusSummary.WIDTH).forEach(Output::say) : Output::say;
         while (true) {
-            Map<String, Report> groups = EachGroup.run(target, StatusCommand::ask);
-            output.named(rows(groups, versions(groups)));
+            Map<String, Report> groups = EachGroup.run(target, group -> ask(group, warn));
+            List<Map<String, Object>> rows = rows(groups, versions(groups));
+            if (summary) {
+                Output.table(StatusSummary.lines(rows));
+            } else {
+                output.named(rows);
+            }
             groups.values().stream()
                     .flatMap(Report::warningsOfCertificates)
                     .distinct()
-                    .forEach(Output::say);
+                    .forEach(warn);
             List<String> differing = new ArrayList<>();
             groups.forEach((group, report) -> {
-                report.redundancy().warning(group).ifPresent(Output::say);
-                report.warningOfRoom().ifPresent(Output::say);
+                report.redundancy().warning(group).ifPresent(warn);
+                report.warningOfRoom().ifPresent(warn);
                 String divergence = report.status().divergence();
                 if (divergence != null) {
                     differing.add("group " + group + ": " + divergence);
@@ -76,6 +90,9 @@ public final class StatusCommand extends ClientCommand {
                                 .anyMatch(report -> report.status().reachable() > 0)
                         ? 0
                         : ErrorCode.NO_QUORUM.exit();
+            }
+            if (summary) {
+                Output.out().println();
             }
             LockSupport.parkNanos(WATCH_NANOS);
             if (Thread.interrupted() || Output.closed()) {
@@ -113,12 +130,12 @@ public final class StatusCommand extends ClientCommand {
         }
     }
 
-    private static Report ask(ClientOptions group) {
+    private static Report ask(ClientOptions group, Consumer<String> warn) {
         try (ClusterConnection connection = group.connect()) {
             ClusterStatus status = ClusterStatus.ask(connection, group.timeout());
             return new Report(
                     status,
-                    evidence(group.group(), connection, status),
+                    evidence(group.group(), connection, status, warn),
                     connection.client().history());
         }
     }
@@ -163,7 +180,8 @@ public final class StatusCommand extends ClientCommand {
     }
 
     /** How many pieces of evidence each node that answers keeps. */
-    private static Map<Integer, Integer> evidence(String group, ClusterConnection connection, ClusterStatus status) {
+    private static Map<Integer, Integer> evidence(
+            String group, ClusterConnection connection, ClusterStatus status, Consumer<String> warn) {
         Map<Integer, CompletableFuture<List<Bytes>>> asked = new TreeMap<>();
         status.answers().forEach((node, answer) -> {
             if (answer.status() != null) {
@@ -175,7 +193,7 @@ public final class StatusCommand extends ClientCommand {
             try {
                 found.put(node, ClientOptions.await(future, PROOF_WAIT).size());
             } catch (CommandFailed e) {
-                Output.say("node " + node + " did not return its evidence of group " + group + ": " + e.getMessage());
+                warn.accept("node " + node + " did not return its evidence of group " + group + ": " + e.getMessage());
             }
         });
         return found;
