@@ -258,8 +258,13 @@ public final class NodeProcesses {
      * Returns those that were running.
      */
     public List<Integer> stopAll() {
+return stopAll(nodes());
+}
+
+/** As {@link #stopAll()}, of {@code chosen} alone. */
+public List<Integer> stopAll(List<Integer> chosen) {
         TreeMap<Integer, ProcessHandle> running = new TreeMap<>();
-        nodes().forEach(node -> process(node).ifPresent(p -> running.put(node, p)));
+        chosen.forEach(node -> process(node).ifPresent(p -> running.put(node, p)));
         // The process of another user refuses the signal.
         running.values().removeIf(process -> !process.destroy());
         running.forEach((node, process) -> awaitEnd(process, STOP_TIMEOUT.plus(savingAndSealing(node))));

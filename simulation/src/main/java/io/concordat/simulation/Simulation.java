@@ -18,6 +18,7 @@ import io.concordat.simulation.internal.plan.SeededCpu;
 import io.concordat.simulation.internal.plan.SeededGrey;
 import io.concordat.simulation.internal.plan.SeededMix;
 import io.concordat.simulation.internal.plan.SimulationPlan;
+import io.concordat.simulation.internal.plan.Stops;
 import io.concordat.simulation.internal.shrinking.Shrinker;
 import io.concordat.simulation.internal.world.FaultCounts;
 import java.time.Duration;
@@ -118,11 +119,13 @@ public final class Simulation {
      * seeds. A list that names any of them, and no changes, runs every seed on busy machines, which must show progress
      * under load. {@code grey} selects {@code wrong-mtu}, {@code worn-disk}, {@code silent-host} and
      * {@code thin-uplink}. {@code all} has them in some seeds, and a list that names any of them in every seed.
+     * The same holds for {@code stop}, an orderly stop of nodes.
      */
     public Simulation faults(String names) {
         FaultSelection selection = FaultSelection.parse(names);
         return changed(p -> {
             p.faults = selection.faults();
+p.stops = selection.stops();
             p.greyFaults = selection.grey().faults();
             p.greyFaultsInEverySeed = selection.grey().named();
             p.changes = selection.changes();
@@ -136,6 +139,7 @@ public final class Simulation {
     public List<String> faultNames() {
         return Stream.of(
                         plan.faults.stream().map(FaultKind::word),
+Stream.of(Stops.WORD).filter(word -> plan.stops != Stops.NEVER),
                         plan.greyFaults.stream().sorted().map(GreyFault::word),
                         plan.cpuFaults.stream().sorted().map(CpuFault::word),
                         plan.possibleChanges().stream().map(ChangeKind::word))
@@ -347,7 +351,7 @@ public final class Simulation {
     /** With other clients, for tests of the invariants. */
     SimulationResult run(long seed, Supplier<ClientBehaviour> behaviours) {
         Supplier<SimulationResult> run = () -> new SimulationRun(
-                        SeededMix.of(SeededCpu.of(SeededGrey.of(plan, seed), seed), seed), seed, behaviours)
+                        SeededMix.of(SeededCpu.of(SeededGrey.of(Stops.of(plan, seed), seed), seed), seed), seed, behaviours)
                 .run();
         return plan.trace.on() ? run.get() : Logs.muted(run);
     }

@@ -103,7 +103,8 @@ final class SimulationRun {
         ofOtherGroups.forEach(SimulatedClient::quiesce);
         if (!cluster.invariants.checks.broken()) {
             heal();
-        }
+cluster.nodes.forEach(SimulatedNode::reportRefusals);
+}
         for (long epoch = 1; epoch <= cluster.epochs.newest().epoch(); epoch++) {
             cluster.tally.countInHandovers("epochs", 1);
             ChangeKind.between(cluster.decisions.configuration(epoch - 1), cluster.decisions.configuration(epoch))
@@ -185,6 +186,10 @@ final class SimulationRun {
         for (int group = 1; all.isEmpty() && group < cluster.possibleGroups(); group++) {
             all = cluster.invariantsOf(group).machine.explainedViolations();
         }
-        return all;
+        for (int group = 0; all.isEmpty() && group < cluster.possibleGroups(); group++) {
+cluster.invariantsOf(group).states.requireNoFalseRepair();
+all = List.copyOf(cluster.invariants.checks.violations());
+}
+return all;
     }
 }

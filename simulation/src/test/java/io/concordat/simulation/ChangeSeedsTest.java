@@ -87,9 +87,9 @@ class ChangeSeedsTest {
 
         assertThat(Simulation.of(new RaftFactory()).faults("all").faultNames()).contains("crash", "switch-protocol");
         assertThat(Simulation.of(foreign).faults("all").faultNames())
-                .contains("crash", "slow-cpu")
+                .contains("crash", "stop", "slow-cpu")
                 .doesNotContain("switch-protocol")
-                .hasSize(FaultKind.ALL.size() + GreyFault.values().length + CpuFault.values().length);
+                .hasSize(FaultKind.ALL.size() + GreyFault.values().length + CpuFault.values().length + 1);
         assertThat(Simulation.of(new PbftFactory())
                         .nodes(4)
                         .byzantine(1, "silent")

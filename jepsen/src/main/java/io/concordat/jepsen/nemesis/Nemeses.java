@@ -15,6 +15,7 @@ public final class Nemeses {
             NodeFaults.kill(),
             NodeFaults.pause(),
             NodeFaults.restart(),
+NodeFaults.stop(),
             LinkFaults.partition(),
             LinkFaults.droppedPackets(),
             LinkFaults.impaired(

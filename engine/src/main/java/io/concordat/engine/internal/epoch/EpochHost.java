@@ -11,6 +11,7 @@ import io.concordat.engine.HostSetup;
 import io.concordat.error.StartRefused;
 import io.concordat.memory.internal.GroupUse;
 import io.concordat.memory.internal.MemoryReport;
+import io.concordat.runtime.internal.LargeStates;
 import java.io.IOException;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -67,6 +68,11 @@ public interface EpochHost {
     /** The room for groups that have a turn at once. A Raft group counts three times, and a PBFT group twice. */
     default int electionTurns() {
         return ELECTION_TURNS;
+    }
+
+    /** Whether a saved state of this size is large, so that a start may load it in place of a replay. */
+    default boolean isLarge(long savedBytes) {
+        return LargeStates.isLarge(savedBytes);
     }
 
     /** On how many threads the logs of the groups are opened. With 1, the starting thread opens them in order. */

@@ -231,7 +231,7 @@ public final class GroupOpener {
         // New rules and accepted results apply from the marked snapshot on.
         boolean replays = (rules != null && !RulesCheck.unchanged(rules, log))
                 || ReplaySettings.accepts(host.settings(), group.name(), Math.max(1, confirmed.indexOf(group.id())));
-        LoadedSnapshot restored = replays ? null : new SavedStart(setup, group.id(), log, store).load();
+        LoadedSnapshot restored = replays ? null : new SavedStart(epochs, setup, group.id(), log, store).load();
         if (restored == null) {
             restored = LoadedSnapshot.SnapshotStart.load(store, log);
         }

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.host;
 import io.concordat.batch.LogEntry;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot.SnapshotStart;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * either arrives there, or is replaced by it. A short replay is still preferred, because it gives listeners their
  * changes.
  */
-record SavedStart(HostSetup setup, int group, OpenedLog log, SnapshotStore store) {
+record SavedStart(EpochHost epochs, HostSetup setup, int group, OpenedLog log, SnapshotStore store) {
     private static final int READ_BYTES = 1 << 20;
 
     /** Null if the start must begin with the snapshot that the log marks. */
@@ -42,7 +43,7 @@ record SavedStart(HostSetup setup, int group, OpenedLog log, SnapshotStore store
 
     private boolean savesALongReplay(Manifest saved, long markedIndex) throws IOException {
         long size = saved.chunks().stream().mapToLong(Manifest.Chunk::length).sum();
-        if (!LargeStates.isLarge(size)) {
+        if (!epochs.isLarge(size)) {
             return false;
         }
         long left = LargeStates.longReplayBytes(size);

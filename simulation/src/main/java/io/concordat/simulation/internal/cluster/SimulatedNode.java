@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.cluster;
 
+import io.concordat.api.Condition;
 import io.concordat.api.Outcome;
 import io.concordat.api.StateMachine;
 import io.concordat.batch.GroupContext;
@@ -8,10 +9,13 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
+import io.concordat.change.internal.ReplaySettings;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
 import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.protocol.Protocol;
@@ -75,6 +79,8 @@ public final class SimulatedNode {
     private @Nullable SimulatedRuntime runtime;
     private @Nullable Runnable ifStoreIsNewer;
     private boolean mayFail;
+private boolean stopping;
+private boolean codeChanged;
     private boolean destroyed;
     private boolean lossAsLearner;
     private boolean hasLostState;
@@ -329,6 +335,7 @@ public final class SimulatedNode {
         }
         host = null;
         epochs = null;
+stopping = false;
         Incarnation next = new Incarnation(number, incarnation.number() + 1, name());
         cpu().ifPresent(own -> next.runOn(new BilledProcess(world.time, next, own)));
         incarnation = next;
@@ -350,7 +357,11 @@ public final class SimulatedNode {
             SimulatedEpochHost parts = new SimulatedEpochHost(world, this, lasting(next, open));
             epochs = parts;
             host = ReplicaHost.start(parts.newest(), parts);
-            open.opened();
+            if (codeChanged) {
+codeChanged = false;
+changeSavedResults(open);
+}
+open.opened();
             ifStoreIsNewer = null;
         } catch (IOException | StartRefused e) {
             if (mayFail) {
@@ -365,6 +376,16 @@ public final class SimulatedNode {
             }
             next.end();
             monitors.forEach(ReplicaMonitor::ended);
+        }
+    }
+
+    /** Only results that a saved state protects may change, so that no refusal is justified. */
+    private void changeSavedResults(OpenDisk open) throws IOException {
+        for (int group : open.groups()) {
+            Manifest saved = SnapshotStore.open(open.snapshots(group)).saved();
+            if (saved != null && saved.hash().equals(monitor(group).image().hashAt(saved.index()))) {
+                monitor(group).damage.changeReplayUpTo(saved.index());
+            }
         }
     }
 
@@ -421,6 +442,42 @@ public final class SimulatedNode {
         mayFail = true;
     }
 
+    /** SIGTERM. {@code then} runs when the process has exited, unless another fault ends it first. */
+    public void stop(Runnable then) {
+        ReplicaHost running = host().orElseThrow();
+        Incarnation process = incarnation;
+        stopping = true;
+        Runnable exit = () -> world.time.after(0, process, Activity.CONTROL, () -> {
+            crash();
+            then.run();
+        });
+        world.time.after(0, process, Activity.CONTROL, () -> running.stop(exit));
+    }
+
+    public boolean stopping() {
+        return up() && stopping;
+    }
+
+    /** The next process has a bug fix without a new version: its replay gives another state. */
+    public void changeCode() {
+        codeChanged = true;
+    }
+
+    /** The protocol, and so its monitor, hears of a refused replay only once another member can repair it. */
+    public void reportRefusals() {
+        host().ifPresent(running -> {
+            List<String> refusing = running.conditions().stream()
+                    .filter(each -> each.message().contains(ReplaySettings.ACCEPT))
+                    .map(Condition::group)
+                    .toList();
+            running.groups().forEach((group, name) -> {
+                if (refusing.contains(name)) {
+                    monitor(group).givesUpState();
+                }
+            });
+        });
+    }
+
     /** SIGKILL. */
     public void crash() {
         if (incarnation.alive()) {
@@ -449,6 +506,7 @@ public final class SimulatedNode {
     }
 
     private void end(boolean power) {
+reportRefusals();
         if (world.tracer.on()) {
             world.tracer.line(number, power ? "powercut" : "crash", "role=" + role() + " term=" + monitor.term());
         }

@@ -10,6 +10,7 @@ import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.cpu.MachineCpu;
 import io.concordat.simulation.internal.plan.SeededSettings;
+import io.concordat.simulation.internal.plan.Stops;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.simulation.internal.world.FaultCounts;
@@ -107,7 +108,10 @@ public final class FaultInjector {
         if (grey != null) {
             grey.begin();
         }
-        differing().ifPresent(DifferingMembers::begin);
+        if (cluster.plan.stops != Stops.NEVER) {
+new StopFaults(context).begin();
+}
+differing().ifPresent(DifferingMembers::begin);
         if (changes != null) {
             changes.begin();
             if (cluster.plan.lateRollbacks && cluster.plan.faults.contains(FaultKind.ROLLBACK)) {
@@ -355,6 +359,9 @@ public final class FaultInjector {
             node.clock.drift(0);
             node.clock.late(cluster.plan.lateNanos);
             node.incarnation().disarm();
+if (node.stopping()) {
+node.crash();
+}
             if (node.disk.isCorrupt()) {
                 storage.replace(node);
             }

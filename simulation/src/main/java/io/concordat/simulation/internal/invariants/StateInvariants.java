@@ -13,6 +13,9 @@ public final class StateInvariants {
     private long damagedFrom = Long.MAX_VALUE;
     private long damagedUntil = Long.MAX_VALUE;
 
+/** The first node that has given up an undamaged state; 0 for none. */
+private int mistaken;
+
     StateInvariants(Checks checks) {
         this.checks = checks;
     }
@@ -45,9 +48,15 @@ public final class StateInvariants {
         return index >= damagedFrom && index <= damagedUntil;
     }
 
-    /** No peer, Byzantine or not, can make a member give up a state that is right. */
-    public void outvoted(int node) {
-        checks.require(everDamaged(), "no-false-repair", () -> "node " + node + " gives up a state that is right");
+    public void givenUpBy(int node) {
+        if (mistaken == 0 && !everDamaged()) {
+            mistaken = node;
+        }
+    }
+
+    /** No restart and no peer, Byzantine or not, can make a member give up a state that is right. */
+    public void requireNoFalseRepair() {
+        checks.require(mistaken == 0, "no-false-repair", () -> "node " + mistaken + " gives up a state that is right");
     }
 
     /** A member that was outvoted answers nothing from its damaged state. */

@@ -214,10 +214,20 @@ public final class ReplicaMonitor implements DiskImage.Listener {
                         + protocol.status();
     }
 
+    /** The replica is outvoted, or refuses its replay. */
+    public void givesUpState() {
+        invariants.states.givenUpBy(node);
+        // Other runs go on first: the machine under test may be the cause, which other invariants name more precisely.
+        if (byzantine.any() || world.changes.any()) {
+            invariants.states.requireNoFalseRepair();
+        }
+    }
+
     /** The process, or its epoch, has ended. */
     public void ended() {
         protocol = null;
         damage.outvoted(false);
+damage.changeReplayUpTo(0);
         role = Role.FOLLOWER;
         step = null;
     }
@@ -544,13 +554,11 @@ public final class ReplicaMonitor implements DiskImage.Listener {
 
         @Override
         public void avoidLeading(boolean avoids) {
-            // In other runs the machine under test may be the cause, which another invariant names more precisely.
-            if (avoids && (byzantine.any() || world.changes.any())) {
-                invariants.states.outvoted(node);
-            }
+            
             damage.outvoted(avoids);
             if (avoids) {
-                changes.outvoted();
+                givesUpState();
+changes.outvoted();
             }
             inner.avoidLeading(avoids);
         }

@@ -36,6 +36,11 @@ public final class SimulationPlan implements Cloneable {
 
     public Set<GreyFault> greyFaults = Set.of();
     public boolean greyFaultsInEverySeed;
+    public Stops stops = Stops.NEVER;
+
+    /** A start treats every saved state as large, and so usually loads it without a replay. */
+    public boolean savedStatesAreLarge;
+
 
     public Set<CpuFault> cpuFaults = Set.of();
     public boolean cpuFaultsInEverySeed;

@@ -30,6 +30,7 @@ import io.concordat.simulation.internal.plan.Machines;
 import io.concordat.simulation.internal.plan.SeededChanges;
 import io.concordat.simulation.internal.plan.SeededSettings;
 import io.concordat.simulation.internal.plan.SimulationPlan;
+import io.concordat.simulation.internal.plan.Stops;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.VirtualTime;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
@@ -208,6 +209,7 @@ public abstract class SimulatedWorld implements VirtualTime.Observer {
                 && !changes.any()
                 && plan.costs == null
                 && plan.greyFaults.isEmpty()
+&& plan.stops == Stops.NEVER
                 && EnumSet.of(FaultKind.CLIENT_FLOOD, FaultKind.SLOW_READER).containsAll(plan.faults);
     }
 
