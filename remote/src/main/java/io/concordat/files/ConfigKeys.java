@@ -51,7 +51,7 @@ public final class ConfigKeys {
                             + " much free space as the write-ahead log occupies."),
             ConfigKey.of(NODE, DURATION, ReplaySettings.SAVE_TIMEOUT, "", "0s to 3600s")
                     .means("How long an orderly stop may save the states of all groups together for the next start."
-                            + " By default 2 s, and up to 60 s for large states."),
+                            + " By default 20 s, and up to 60 s for large states."),
             ConfigKey.of(NODE, TEXT, ReplaySettings.ACCEPT, "")
                     .means("Lets changed code give acknowledged commands new results: GROUP@INDEX up to that index,"
                             + " several with commas, or all."),

@@ -219,7 +219,7 @@ class ChangedCodeTest {
         for (int group = 5; group < groups; group++) {
             cluster.slowMachine(group, 60_000);
         }
-        assertThat(stop(cluster.member(4))).isBetween(2_000L, 2_300L);
+        assertThat(stop(cluster.member(4))).isBetween(20_000L, 20_300L);
     }
 
     /** The first buyer gets it. Before the fix, one name makes the machine throw. */

@@ -47,6 +47,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** What an operator sees of state machines that differ or block, on members with real disks and sockets. */
@@ -183,7 +185,18 @@ class FaultyMachinesTest {
         assertThat(log.list).anyMatch(event -> event.getFormattedMessage().contains("has not advanced"));
     }
 
-    private void init(String protocol, int members) throws IOException {
+    @ParameterizedTest
+@CsvSource(delimiter = ';', value = {"counter,lock; [keyed, own, stuck]", "counter,register; [keyed, main, own, stuck]"})
+void aStopNamesTheGroupsWithAUsersCodeThatItCouldNotSave(String services, String groups) throws Exception {
+init("raft", 1, Map.of("services", services, "replay.save-timeout", "0s"));
+start(1);
+
+stop();
+
+assertThat(log.list).extracting(ILoggingEvent::getFormattedMessage).anyMatch(line -> line.contains(groups + ", because replay.save-timeout"));
+}
+
+private void init(String protocol, int members) throws IOException {
         init(protocol, members, Map.of());
     }
 

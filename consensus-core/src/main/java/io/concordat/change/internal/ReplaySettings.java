@@ -12,7 +12,10 @@ public final class ReplaySettings {
     public static final String SAVE_TIMEOUT = "replay.save-timeout";
     static final List<String> KEYS = List.of(ACCEPT, SAVE_TIMEOUT);
 
-    private static final long LEAST_SAVE_SECONDS = 2;
+    /** With the rest of a stop, it fits into the 30 s that Kubernetes gives a pod by default. */
+    private static final long LEAST_SAVE_SECONDS = 20;
+
+    private static final long OVERHEAD_SECONDS = 2;
     private static final long MOST_SAVE_SECONDS = 60;
     /** Far below the usual rate, because several nodes of one machine may stop together. */
     private static final long SAVED_PER_SECOND = 4 << 20;
@@ -21,8 +24,8 @@ public final class ReplaySettings {
 
     /** How long an orderly stop may spend on saving states, of which large ones have {@code largeBytes}. */
     public static long saveNanos(Settings settings, long largeBytes) {
-        long seconds = Math.min(MOST_SAVE_SECONDS, LEAST_SAVE_SECONDS + largeBytes / SAVED_PER_SECOND);
-        return settings.durationNanos(SAVE_TIMEOUT, seconds + "s");
+        long seconds = Math.min(MOST_SAVE_SECONDS, OVERHEAD_SECONDS + largeBytes / SAVED_PER_SECOND);
+        return settings.durationNanos(SAVE_TIMEOUT, Math.max(LEAST_SAVE_SECONDS, seconds) + "s");
     }
 
     /** Whether the operator accepts another state than the confirmed one. The index makes that consent expire. */

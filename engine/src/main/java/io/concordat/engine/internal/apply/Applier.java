@@ -45,6 +45,7 @@ import io.concordat.runtime.Invariant;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -88,6 +89,12 @@ public final class Applier {
     private @Nullable GroupMachine machine;
     /** The state is being saved for a stop, so no further result may be acknowledged. */
     private boolean halted;
+
+    /** A slow call is then part of the saving, which has its own deadline. */
+    private volatile boolean saving;
+
+    /** Why the state was not saved; null if it was. */
+    private final CompletableFuture<@Nullable String> saveError = new CompletableFuture<>();
     /** After a start from the saved state: the protocol's last entry, until it has caught up with that state. */
     private @Nullable LogTail skipped;
     /** Not null while the next refresh is a late one. */
@@ -144,7 +151,11 @@ public final class Applier {
         this.divergence = new DivergenceWatch(
                 name, context.self(), context.history().roster(), context.everyMember(), context.conditions());
         this.blocking = new BlockedCallWatch(context, calls, hasher.views().calls(), snapshots.views.calls());
-        blocking.start(this::stop);
+        blocking.start(() -> {
+if (!saving) {
+stop();
+}
+});
         this.replay = new ReplayCheck(context, divergence, snapshots, calls);
         this.checkpoints = new CheckpointStates(standing);
         EndedState carried = start.carried();
@@ -498,20 +509,27 @@ public final class Applier {
         return calls.hasFailed();
     }
 
-    /** For an orderly stop: executes nothing more, and saves the state unless it is in doubt. */
-    public void save(long markedIndex, Runnable then) {
-        onLoopOr(then, () -> {
-            halted = true;
-            if (!replay.trustsState()) {
-                then.run();
-            } else if (snapshots.baseIsWritten()) {
-                snapshots.save(machine(), markedIndex);
-                then.run();
-            } else {
-                hurrySnapshot();
-                loop.schedule(BUSY_NANOS, () -> save(markedIndex, then));
-            }
-        });
+    /**
+     * For an orderly stop: executes nothing more, and saves the state. {@code then} gets null, or the reason why that
+     * was not possible.
+     */
+    public void save(long markedIndex, Consumer<@Nullable String> then) {
+        CompletableFuture<Void> unused = saveError.thenAccept(then);
+        onLoop(() -> trySaving(markedIndex));
+    }
+
+    private void trySaving(long markedIndex) {
+        halted = true;
+        if (!replay.trustsState()) {
+            saveError.complete(replay.whyUnsaved());
+        } else if (snapshots.awaitsBase()) {
+            hurrySnapshot();
+            loop.schedule(BUSY_NANOS, guarded(() -> trySaving(markedIndex)));
+        } else {
+            saving = true;
+            saveError.complete(snapshots.save(machine(), markedIndex));
+            saving = false;
+        }
     }
 
     /** Ends a wait of {@link #freezeAt} early, unless it has ended. */
@@ -692,6 +710,7 @@ public final class Applier {
         snapshots.stop();
         hasher.views().stop();
         calls.cancel();
+saveError.complete(blocking.executionBlocked() ? "the state machine is blocked" : "execution has stopped");
         Loop.Timer late = idleRefresh;
         if (late != null) {
             late.cancel();

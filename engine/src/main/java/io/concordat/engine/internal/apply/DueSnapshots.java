@@ -36,6 +36,9 @@ final class DueSnapshots {
     private static final Logger LOG = Logs.of(DueSnapshots.class);
     private static final long BASE_AGAIN_NANOS = 1_000_000_000;
     private static final String REWRITTEN = "the state here differs from the one that a quorum has confirmed";
+private static final String UNUSED = "the protocol does not use snapshots";
+private static final String CHANGING = "the configuration is changing";
+private static final String NO_BASE = "the state at the last change of the configuration could not be written yet";
 
     private final SnapshotStore store;
     private final String group;
@@ -47,6 +50,8 @@ final class DueSnapshots {
 
     /** The base of this epoch until it is written. No later snapshot is taken before, or the log could lose it. */
     private volatile @Nullable EndedState base;
+
+private volatile boolean baseHasFailed;
 
     final SnapshotWriter writer;
     private final Membership genesis;
@@ -100,7 +105,8 @@ final class DueSnapshots {
         if (outcome instanceof Event.SnapshotReady ready && ready.mark().index() == epochBoundary) {
             base = null;
         } else if (base != null) {
-            loop.schedule(BASE_AGAIN_NANOS, this::writeBase);
+            baseHasFailed = true;
+loop.schedule(BASE_AGAIN_NANOS, this::writeBase);
         } else {
             ended.accept(outcome);
         }
@@ -202,7 +208,7 @@ final class DueSnapshots {
     /** Takes a snapshot or refuses it; returns false during a replay, and while the previous one is being written. */
     boolean takeNow(GroupMachine machine) {
         if (!used) {
-            refuse("the protocol does not use snapshots");
+            refuse(UNUSED);
         } else if (writer.hasStopped()) {
             refuse("the node is stopping");
         } else if (standing.rewritten()) {
@@ -212,11 +218,11 @@ final class DueSnapshots {
         } else if (last.index() <= epochBoundary) {
             refuse("nothing has been executed yet");
         } else if (machine.end() != null) {
-            refuse("the configuration is changing");
+            refuse(CHANGING);
         } else if (ready(true)) {
             take(machine);
         } else if (writer.ready(true)) {
-            refuse("the state at the last change of the configuration could not be written yet");
+            refuse(NO_BASE);
         } else {
             return false;
         }
@@ -276,20 +282,34 @@ final class DueSnapshots {
         return base == null;
     }
 
-    /** Writes {@link SnapshotStore#saved}, unless it would hold nothing new. Blocks. */
-    void save(GroupMachine machine, long markedIndex) {
+    /** Whether the base is still being written, and no attempt has failed. */
+    boolean awaitsBase() {
+        return base != null && !baseHasFailed;
+    }
+
+    /** Writes {@link SnapshotStore#saved}, unless it would hold nothing new. Returns the error, or null. Blocks. */
+    @Nullable
+    String save(GroupMachine machine, long markedIndex) {
+        if (!used) {
+            return UNUSED;
+        }
+        if (machine.end() != null) {
+            return CHANGING;
+        }
+        if (base != null) {
+            return NO_BASE;
+        }
         Manifest saved = store.saved();
-        if (!used
-                || machine.end() != null
-                || last.index() <= Math.max(markedIndex, epochBoundary + 1)
+        if (last.index() <= Math.max(markedIndex, epochBoundary + 1)
                 || (saved != null && saved.id().position().equals(last))) {
-            return;
+            return null;
         }
         try {
             noteLastChange();
             writer.save(machine.freezeDurably().guardedBy(views.calls()), metadata(machine));
+            return null;
         } catch (IOException | MachineFailure | UncheckedIOException e) {
-            LOG.info("group {}: the state is not saved for the next start: {}", group, e.getMessage());
+            return "it could not be written (" + e.getMessage() + ")";
         }
     }
 

@@ -243,6 +243,18 @@ public final class ReplayCheck {
         return enabled && until == 0 && !divergence.inDoubt(standing);
     }
 
+    /** Why a stop does not save a state that is not trusted. Null if the state of the stop before still suffices. */
+    @Nullable
+    String whyUnsaved() {
+        if (!enabled) {
+            return "states are saved only from engine revision 7 on";
+        }
+        if (until == 0) {
+            return "it differs from that of other members, or from the confirmed one";
+        }
+        return saved != null && saved.index() == until ? null : "this start has not finished its replay";
+    }
+
     /** Whether the results up to {@code index} are confirmed, or are those of the code before. Any thread. */
     public boolean upholds(long index) {
         return Math.max(Math.max(beganAt, resumedAt), confirmed.indexOf(context.groupId())) >= index;

@@ -70,6 +70,11 @@ public interface EpochHost {
         return ELECTION_TURNS;
     }
 
+    /** Whether the group runs only services of Concordat, whose results change only with a new version. */
+    default boolean isBuiltIn(int group) {
+        return false;
+    }
+
     /** Whether a saved state of this size is large, so that a start may load it in place of a replay. */
     default boolean isLarge(long savedBytes) {
         return LargeStates.isLarge(savedBytes);

@@ -1,110 +1,139 @@
 package io.concordat.engine.internal.host;
 
+import io.concordat.api.Condition;
 import io.concordat.change.internal.ReplaySettings;
 import io.concordat.engine.internal.context.NodeParts;
+import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.replica.Replica;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * The step of an orderly stop that saves the states, so that the next start can continue from them. It waits for no
- * other member, and all groups share one deadline. Thread-safe.
+ * other member, and all groups share one deadline. Confined to the read loop, which never calls users' code.
  */
 public final class StateSaving {
     private static final Logger LOG = Logs.of(StateSaving.class);
+
     /** If many groups began together, none might finish in time. */
     private static final int AT_A_TIME = 4;
+
     /** A stop that saves no state still writes the confirmed fingerprints, unless the disk hangs. */
     private static final long FINGERPRINTS_NANOS = 5_000_000_000L;
 
-    private final Queue<Replica> waiting;
-    private final AtomicInteger unfinished;
-    private final CompletableFuture<Void> over = new CompletableFuture<>();
+    private static final String LATE = ReplaySettings.SAVE_TIMEOUT + " has run out";
 
-    private StateSaving(List<Replica> replicas) {
-        this.waiting = new ConcurrentLinkedQueue<>(replicas);
-        this.unfinished = new AtomicInteger(replicas.size() + 1);
+    private final Loop loop;
+    private final Queue<GroupHost> waiting = new ArrayDeque<>();
+
+    /** The reason for each group that is not saved so far. */
+    private final SortedMap<String, String> unsaved = new TreeMap<>();
+
+    private final CompletableFuture<Void> over = new CompletableFuture<>();
+    private int unfinished;
+
+    private StateSaving(Loop loop) {
+        this.loop = loop;
     }
 
     /** How long the step may take if it begins now. Saving reads a whole state, however little of it has changed. */
     public static long allowedNanos(HostedGroups groups) {
         return ReplaySettings.saveNanos(
                 groups.node().setup().settings(),
-                byUrgency(replicas(groups)).stream()
+                byUrgency(groups).stream()
+                        .flatMap(StateSaving::replica)
                         .mapToLong(each -> each.applier.debt.largeBytes())
                         .sum());
     }
 
-    private static List<Replica> replicas(HostedGroups groups) {
-        return groups.all().stream()
-                .flatMap(group -> Stream.ofNullable(group.current.get()))
-                .toList();
+    private static Stream<Replica> replica(GroupHost group) {
+        return Stream.ofNullable(group.current.get());
     }
 
-    /** Never blocks. {@code then} runs once, on any thread. */
+    /** Any thread; never blocks. {@code then} runs once, on the read loop. */
     public static void run(HostedGroups groups, Runnable then) {
-        NodeParts node = groups.node();
+        Loop loop = groups.node().readLoop();
+        loop.execute(() -> new StateSaving(loop).begin(groups, then));
+    }
+
+    private void begin(HostedGroups groups, Runnable then) {
         long nanos = allowedNanos(groups);
-        List<Replica> replicas = replicas(groups);
-        replicas.forEach(each -> each.applier.replay.recordConfirmed());
-        StateSaving saving = new StateSaving(nanos == 0 ? List.of() : byUrgency(replicas));
-        Loop.Timer deadline = node.readLoop().schedule(nanos == 0 ? FINGERPRINTS_NANOS : nanos, saving::giveUp);
-        CompletableFuture<Void> unused = saving.over.thenRun(() -> {
+        List<GroupHost> wanted = byUrgency(groups);
+        wanted.forEach(group -> unsaved.put(group.name(), LATE));
+        waiting.addAll(nanos == 0 ? List.of() : wanted);
+        unfinished = waiting.size() + 1;
+        Loop.Timer deadline = loop.schedule(nanos == 0 ? FINGERPRINTS_NANOS : nanos, () -> over.complete(null));
+        CompletableFuture<Void> unused = over.thenRun(() -> {
             deadline.cancel();
+            waiting.clear();
+            warn();
             then.run();
         });
-        node.confirmed().flush(saving::finished);
+        groups.all().stream().flatMap(StateSaving::replica).forEach(each -> each.applier.replay.recordConfirmed());
+        groups.node().confirmed().flush(() -> loop.execute(this::finished));
         for (int i = 0; i < AT_A_TIME; i++) {
-            saving.next();
+            next();
         }
     }
 
     /**
-     * First the machines that have thrown, because their code is about to change; then the program's other groups,
-     * which are those with a feed. Built-in services change only with a new version, so they are saved only to
-     * avoid a long replay.
+     * First the machines that have thrown, because their code is about to change; then all other code of the user.
+     * Built-in services are saved only to avoid a long replay.
      */
-    private static List<Replica> byUrgency(List<Replica> replicas) {
-        return Stream.of(
-                        replicas.stream().filter(each -> each.applier.machineHasFailed()),
-                        replicas.stream().filter(each -> each.context.group().changes() != null),
-                        replicas.stream().filter(Replica::owesLongReplay))
-                .flatMap(some -> some)
+    private static List<GroupHost> byUrgency(HostedGroups groups) {
+        return Stream.<Predicate<GroupHost>>of(
+                        group -> replica(group).anyMatch(each -> each.applier.machineHasFailed()),
+                        group -> !groups.node().epochs().isBuiltIn(group.parts.id),
+                        group -> replica(group).anyMatch(Replica::owesLongReplay))
+                .flatMap(urgent -> groups.all().stream().filter(urgent))
                 .distinct()
-                .filter(each -> each.applier.replay.trustsState() && !each.applier.blocking.executionBlocked())
+                .filter(group -> !group.conditions().holds(Condition.REMOVED))
                 .toList();
     }
 
     private void next() {
-        Replica replica = waiting.poll();
-        if (replica != null) {
-            replica.saveState(() -> {
-                finished();
-                next();
-            });
+        GroupHost group = waiting.poll();
+        if (group == null) {
+            return;
         }
+        Consumer<@Nullable String> ended = error -> loop.execute(() -> {
+            unsaved.compute(group.name(), (name, before) -> error);
+            finished();
+            next();
+        });
+        replica(group)
+                .findAny()
+                .ifPresentOrElse(each -> each.saveState(ended), () -> ended.accept("the configuration is changing"));
     }
 
     private void finished() {
-        if (unfinished.decrementAndGet() == 0) {
+        if (--unfinished == 0) {
             over.complete(null);
         }
     }
 
-    private void giveUp() {
-        waiting.clear();
-        if (over.complete(null)) {
-            LOG.info(
-                    "Not all states were saved within {}. No data is lost, but the next start executes more of the log,"
-                            + " and with changed code it may need the help of other members.",
-                    ReplaySettings.SAVE_TIMEOUT);
-        }
+    private void warn() {
+        unsaved.keySet().stream()
+                .collect(Collectors.groupingBy(unsaved::get, TreeMap::new, Collectors.toList()))
+                .forEach((reason, names) -> LOG.warn(
+                        "This stop has not saved the state of the groups {}, because {}. The next start executes their"
+                                + " logs again, so changed code could change acknowledged results. Start the same"
+                                + " code, or give the changed code a new version() (docs/use/machine-failures.md).",
+                        names,
+                        reason));
     }
 }

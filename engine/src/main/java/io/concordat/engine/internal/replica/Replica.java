@@ -403,7 +403,7 @@ public final class Replica extends ReplicaLoop {
     }
 
     /** See {@link Applier#save}. */
-    public void saveState(Runnable then) {
+    public void saveState(Consumer<@Nullable String> then) {
         applier.save(snapshots.snapshotIndex(), then);
     }
 
