@@ -258,11 +258,11 @@ public final class NodeProcesses {
      * Returns those that were running.
      */
     public List<Integer> stopAll() {
-return stopAll(nodes());
-}
+        return stopAll(nodes());
+    }
 
-/** As {@link #stopAll()}, of {@code chosen} alone. */
-public List<Integer> stopAll(List<Integer> chosen) {
+    /** As {@link #stopAll()}, of {@code chosen} alone. */
+    public List<Integer> stopAll(List<Integer> chosen) {
         TreeMap<Integer, ProcessHandle> running = new TreeMap<>();
         chosen.forEach(node -> process(node).ifPresent(p -> running.put(node, p)));
         // The process of another user refuses the signal.

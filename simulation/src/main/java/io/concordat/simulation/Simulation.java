@@ -125,7 +125,7 @@ public final class Simulation {
         FaultSelection selection = FaultSelection.parse(names);
         return changed(p -> {
             p.faults = selection.faults();
-p.stops = selection.stops();
+            p.stops = selection.stops();
             p.greyFaults = selection.grey().faults();
             p.greyFaultsInEverySeed = selection.grey().named();
             p.changes = selection.changes();
@@ -139,7 +139,7 @@ p.stops = selection.stops();
     public List<String> faultNames() {
         return Stream.of(
                         plan.faults.stream().map(FaultKind::word),
-Stream.of(Stops.WORD).filter(word -> plan.stops != Stops.NEVER),
+                        Stream.of(Stops.WORD).filter(word -> plan.stops != Stops.NEVER),
                         plan.greyFaults.stream().sorted().map(GreyFault::word),
                         plan.cpuFaults.stream().sorted().map(CpuFault::word),
                         plan.possibleChanges().stream().map(ChangeKind::word))
@@ -351,7 +351,9 @@ Stream.of(Stops.WORD).filter(word -> plan.stops != Stops.NEVER),
     /** With other clients, for tests of the invariants. */
     SimulationResult run(long seed, Supplier<ClientBehaviour> behaviours) {
         Supplier<SimulationResult> run = () -> new SimulationRun(
-                        SeededMix.of(SeededCpu.of(SeededGrey.of(Stops.of(plan, seed), seed), seed), seed), seed, behaviours)
+                        SeededMix.of(SeededCpu.of(SeededGrey.of(Stops.of(plan, seed), seed), seed), seed),
+                        seed,
+                        behaviours)
                 .run();
         return plan.trace.on() ? run.get() : Logs.muted(run);
     }

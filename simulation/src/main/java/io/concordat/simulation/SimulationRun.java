@@ -103,8 +103,8 @@ final class SimulationRun {
         ofOtherGroups.forEach(SimulatedClient::quiesce);
         if (!cluster.invariants.checks.broken()) {
             heal();
-cluster.nodes.forEach(SimulatedNode::reportRefusals);
-}
+            cluster.nodes.forEach(SimulatedNode::reportRefusals);
+        }
         for (long epoch = 1; epoch <= cluster.epochs.newest().epoch(); epoch++) {
             cluster.tally.countInHandovers("epochs", 1);
             ChangeKind.between(cluster.decisions.configuration(epoch - 1), cluster.decisions.configuration(epoch))
@@ -187,9 +187,9 @@ cluster.nodes.forEach(SimulatedNode::reportRefusals);
             all = cluster.invariantsOf(group).machine.explainedViolations();
         }
         for (int group = 0; all.isEmpty() && group < cluster.possibleGroups(); group++) {
-cluster.invariantsOf(group).states.requireNoFalseRepair();
-all = List.copyOf(cluster.invariants.checks.violations());
-}
-return all;
+            cluster.invariantsOf(group).states.requireNoFalseRepair();
+            all = List.copyOf(cluster.invariants.checks.violations());
+        }
+        return all;
     }
 }

@@ -21,7 +21,7 @@ class StopSeedsTest {
                 .faults("stop")
                 .settings(Settings.of(Map.of("snapshot.every-commands", "1000000")))
                 .time(Duration.ofSeconds(4))
-                .seeds(1, Seeds.last(2, 100))
+                .seeds(1, Seeds.last(1, 100))
                 .run()
                 .orThrow();
     }

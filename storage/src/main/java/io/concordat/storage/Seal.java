@@ -27,6 +27,9 @@ final class Seal {
     /** A differing state that is kept only for analysis. An operator may delete it. */
     private static final String KEPT_ASIDE = "snapshots/[^/]+/aside-manifest-[^/]+";
 
+    private static final String SAVED_MANIFEST = "snapshots/[^/]+/saved-manifest-[^/]+";
+    private static final String CHUNK = "snapshots/[^/]+/(chunk|patch)-[^/]+";
+
     private Seal() {}
 
     /** Where a directory differs from its seal: {@code offset} is that of the damaged block. */
@@ -72,8 +75,18 @@ final class Seal {
                             directory.resolve(mismatch.file()) + " at offset " + mismatch.offset() + ": "
                                     + mismatch.what(),
                             "Check the disk. If the other nodes have a quorum,"
-                                    + " move data/ away: the node recovers from them."));
+                                    + " move data/ away: the node recovers from them." + localCure(mismatch.file())));
         }
+    }
+
+    /** Snapshots have checksums of their own. They are verified last, so the log matches the seal in these cases. */
+    private static String localCure(String file) {
+        String start = "data/SEAL, and start the code that ran before the last stop. The node then rebuilds the"
+                + " state from its log, or refuses to start if it cannot.";
+        if (file.matches(SAVED_MANIFEST)) {
+            return " Or delete this file and " + start;
+        }
+        return file.matches(CHUNK) ? " Or delete " + start : "";
     }
 
     /** The first difference, or null when all is as it was sealed. */

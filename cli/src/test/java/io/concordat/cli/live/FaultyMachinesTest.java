@@ -186,17 +186,21 @@ class FaultyMachinesTest {
     }
 
     @ParameterizedTest
-@CsvSource(delimiter = ';', value = {"counter,lock; [keyed, own, stuck]", "counter,register; [keyed, main, own, stuck]"})
-void aStopNamesTheGroupsWithAUsersCodeThatItCouldNotSave(String services, String groups) throws Exception {
-init("raft", 1, Map.of("services", services, "replay.save-timeout", "0s"));
-start(1);
+    @CsvSource(
+            delimiter = ';',
+            value = {"counter,lock; [keyed, own, stuck]", "counter,register; [keyed, main, own, stuck]"})
+    void aStopNamesTheGroupsWithAUsersCodeThatItCouldNotSave(String services, String groups) throws Exception {
+        init("raft", 1, Map.of("services", services, "replay.save-timeout", "0s"));
+        start(1);
 
-stop();
+        stop();
 
-assertThat(log.list).extracting(ILoggingEvent::getFormattedMessage).anyMatch(line -> line.contains(groups + ", because replay.save-timeout"));
-}
+        assertThat(log.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .anyMatch(line -> line.contains(groups + ", because replay.save-timeout"));
+    }
 
-private void init(String protocol, int members) throws IOException {
+    private void init(String protocol, int members) throws IOException {
         init(protocol, members, Map.of());
     }
 

@@ -15,7 +15,7 @@ public final class Nemeses {
             NodeFaults.kill(),
             NodeFaults.pause(),
             NodeFaults.restart(),
-NodeFaults.stop(),
+            NodeFaults.stop(),
             LinkFaults.partition(),
             LinkFaults.droppedPackets(),
             LinkFaults.impaired(

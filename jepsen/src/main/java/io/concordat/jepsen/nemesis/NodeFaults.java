@@ -85,14 +85,14 @@ final class NodeFaults {
     }
 
     static Nemesis stop() {
-String description = "stops node processes in an orderly way (SIGTERM) and starts them again later";
-return nodes("stop", description, (context, nodes) -> {
-context.processes().stopAll(nodes);
-return () -> context.start(nodes);
-});
-}
+        String description = "stops node processes in an orderly way (SIGTERM) and starts them again later";
+        return nodes("stop", description, (context, nodes) -> {
+            context.processes().stopAll(nodes);
+            return () -> context.start(nodes);
+        });
+    }
 
-/** A stopped process does not notice the pause, as in a long garbage collection. */
+    /** A stopped process does not notice the pause, as in a long garbage collection. */
     static Nemesis pause() {
         String description = "stops node processes (SIGSTOP) and continues them later (SIGCONT)";
         return nodes("pause", description, (context, nodes) -> {

@@ -152,10 +152,10 @@ public final class Applier {
                 name, context.self(), context.history().roster(), context.everyMember(), context.conditions());
         this.blocking = new BlockedCallWatch(context, calls, hasher.views().calls(), snapshots.views.calls());
         blocking.start(() -> {
-if (!saving) {
-stop();
-}
-});
+            if (!saving) {
+                stop();
+            }
+        });
         this.replay = new ReplayCheck(context, divergence, snapshots, calls);
         this.checkpoints = new CheckpointStates(standing);
         EndedState carried = start.carried();
@@ -710,7 +710,7 @@ stop();
         snapshots.stop();
         hasher.views().stop();
         calls.cancel();
-saveError.complete(blocking.executionBlocked() ? "the state machine is blocked" : "execution has stopped");
+        saveError.complete(blocking.executionBlocked() ? "the state machine is blocked" : "execution has stopped");
         Loop.Timer late = idleRefresh;
         if (late != null) {
             late.cancel();

@@ -36,9 +36,9 @@ final class DueSnapshots {
     private static final Logger LOG = Logs.of(DueSnapshots.class);
     private static final long BASE_AGAIN_NANOS = 1_000_000_000;
     private static final String REWRITTEN = "the state here differs from the one that a quorum has confirmed";
-private static final String UNUSED = "the protocol does not use snapshots";
-private static final String CHANGING = "the configuration is changing";
-private static final String NO_BASE = "the state at the last change of the configuration could not be written yet";
+    private static final String UNUSED = "the protocol does not use snapshots";
+    private static final String CHANGING = "the configuration is changing";
+    private static final String NO_BASE = "the state at the last change of the configuration could not be written yet";
 
     private final SnapshotStore store;
     private final String group;
@@ -51,7 +51,7 @@ private static final String NO_BASE = "the state at the last change of the confi
     /** The base of this epoch until it is written. No later snapshot is taken before, or the log could lose it. */
     private volatile @Nullable EndedState base;
 
-private volatile boolean baseHasFailed;
+    private volatile boolean baseHasFailed;
 
     final SnapshotWriter writer;
     private final Membership genesis;
@@ -106,7 +106,7 @@ private volatile boolean baseHasFailed;
             base = null;
         } else if (base != null) {
             baseHasFailed = true;
-loop.schedule(BASE_AGAIN_NANOS, this::writeBase);
+            loop.schedule(BASE_AGAIN_NANOS, this::writeBase);
         } else {
             ended.accept(outcome);
         }

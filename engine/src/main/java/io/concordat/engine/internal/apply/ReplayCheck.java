@@ -119,8 +119,12 @@ public final class ReplayCheck {
         Manifest before = saved;
         if (before == null
                 || !before.id().position().equals(snapshots.last())
-                || !(differs || hasOtherHash(machine, before))
-                || !intact(before)) {
+                || !(differs || contradicts(before, entry, machine, calls))) {
+            return null;
+        }
+        if (!intact(before)) {
+            // Its manifest may be the only sign of changed code.
+            differs = true;
             return null;
         }
         LOG.warn(
@@ -157,9 +161,13 @@ public final class ReplayCheck {
         }
     }
 
-    private boolean hasOtherHash(GroupMachine machine, Manifest before) {
+    /** Whether {@code saved} is the state after {@code entry}, and the present one has another hash. */
+    public static boolean contradicts(
+            @Nullable Manifest saved, LogEntry entry, GroupMachine machine, MachineCalls calls) {
         try {
-            return !machine.freeze().guardedBy(calls).root().equals(before.root());
+            return saved != null
+                    && saved.hash().equals(entry.hash())
+                    && !machine.freeze().guardedBy(calls).root().equals(saved.root());
         } catch (MachineFailure | UncheckedIOException e) {
             return false;
         }
@@ -183,7 +191,7 @@ public final class ReplayCheck {
             return false;
         }
         if (differs) {
-            refuseUnlessAccepted(confirmed.indexOf(context.groupId()));
+            refuseUnlessAccepted(until);
         }
         if ((differs || resumedAt > 0) && changes != null && !standing.outvoted()) {
             changes.resume(machine.appliedIndex());

@@ -152,7 +152,7 @@ record EarlierEpochs(
             }
             for (LogEntry entry : entries) {
                 machine.apply(entry, query -> false, result -> {});
-                requireConfirmed(machine, group, calls);
+                requireConfirmed(entry, machine, group, calls);
             }
         }
         Invariant.check(machine.end() != null, "entry %d has not ended epoch %d here", end.index(), epoch);
@@ -160,9 +160,11 @@ record EarlierEpochs(
     }
 
     /** The start is refused, because the base would replace the entries from which the previous code gets the state. */
-    private void requireConfirmed(GroupMachine machine, String group, MachineCalls calls) throws StorageException {
-        if (ReplayCheck.contradicts(confirmed.of(history.group()), machine, calls)) {
-            long index = confirmed.indexOf(history.group());
+    private void requireConfirmed(LogEntry entry, GroupMachine machine, String group, MachineCalls calls)
+            throws StorageException {
+        if (ReplayCheck.contradicts(confirmed.of(history.group()), machine, calls)
+                || ReplayCheck.contradicts(store.saved(), entry, machine, calls)) {
+            long index = Math.max(entry.index(), confirmed.indexOf(history.group()));
             if (!ReplaySettings.accepts(host.settings(), group, index)) {
                 throw new StorageException(
                         ErrorCode.WRONG_VERSION,

@@ -226,6 +226,7 @@ public final class GroupOpener {
         if (rules != null && newest > 0 && RulesCheck.cameTooLate(rules, log, group.name())) {
             return files;
         }
+        requireReadableSaved(store, group.id());
         store.checkpoints().findWith(() -> ReplicaStart.store(setup, group.id()));
         log = new EarlierEpochs(epochs, host, entered, store, confirmed, new FailureTally()).cut(log);
         // New rules and accepted results apply from the marked snapshot on.
@@ -264,6 +265,18 @@ public final class GroupOpener {
                 store,
                 new ReplicaStart(setup, entered, log, restored, null, ownMessages, 0),
                 rules);
+    }
+
+    /** A replay cannot be compared with a damaged manifest, which may have been the only sign of changed code. */
+    private static void requireReadableSaved(SnapshotStore store, int group) throws StorageException {
+        String damaged = store.unreadableSaved();
+        if (damaged != null) {
+            throw StorageException.failed(
+                    "the state that the last stop has saved is damaged, so changed code could change acknowledged"
+                            + " results unnoticed. Check the disk. Then delete data/snapshots/" + group + "/" + damaged
+                            + ", and start the code that ran before that stop: it rebuilds the state from the log",
+                    null);
+        }
     }
 
     /**

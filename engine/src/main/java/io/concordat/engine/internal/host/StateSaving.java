@@ -2,19 +2,16 @@ package io.concordat.engine.internal.host;
 
 import io.concordat.api.Condition;
 import io.concordat.change.internal.ReplaySettings;
-import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.replica.Replica;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -41,7 +38,7 @@ public final class StateSaving {
     private final Queue<GroupHost> waiting = new ArrayDeque<>();
 
     /** The reason for each group that is not saved so far. */
-    private final SortedMap<String, String> unsaved = new TreeMap<>();
+    private final Map<String, String> unsaved = new TreeMap<>();
 
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private int unfinished;

@@ -59,6 +59,7 @@ public final class LogReplay {
     private GroupMachine machine;
     private final List<Fingerprint> confirmed;
     private final MachineCalls calls;
+    private final SnapshotStore store;
     private boolean rewritten;
 
     /** What the node runs. */
@@ -96,6 +97,7 @@ public final class LogReplay {
         checkpoints.findWith(() -> machines(false).store());
         this.confirmed = ConfirmedStates.read(disk).getOrDefault(history.group(), List.of());
         this.calls = new MachineCalls(definition().name());
+        this.store = SnapshotStore.open(disk.snapshots(history.group()), checkpoints);
         LoadedSnapshot loaded = snapshot();
         long index = loaded == null ? 0 : loaded.manifest().index();
         this.epoch = history.epochAt(index + 1);
@@ -166,7 +168,8 @@ public final class LogReplay {
         }
         if (machine.end() == null) {
             machine.apply(entry, query -> false, result -> {});
-            rewritten |= ReplayCheck.contradicts(confirmed, machine, calls);
+            rewritten |= ReplayCheck.contradicts(confirmed, machine, calls)
+                    || ReplayCheck.contradicts(store.saved(), entry, machine, calls);
         }
     }
 
@@ -178,7 +181,7 @@ public final class LogReplay {
     private @Nullable LoadedSnapshot snapshot() throws IOException {
         LogStart start = log.start();
         LogTail boundary = start == null ? LogTail.EMPTY : start.boundary();
-        SnapshotStore store = SnapshotStore.open(disk.snapshots(history.group()), checkpoints);
+
         // The base may not be marked yet. With it, no code of an earlier epoch is needed.
         Manifest base = store.base(history.boundary(history.epoch()));
         long newest = Math.max(

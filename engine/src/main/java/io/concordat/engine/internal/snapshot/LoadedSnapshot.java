@@ -93,7 +93,9 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         try {
             return load(store, saved);
         } catch (DamagedSnapshotException e) {
-            SnapshotStart.LOG.error("the saved state is damaged and not used: {}", e.getMessage());
+            SnapshotStart.LOG.error(
+                    "the saved state is damaged, so the log is executed again and compared with its hash: {}",
+                    e.getMessage());
             return null;
         }
     }

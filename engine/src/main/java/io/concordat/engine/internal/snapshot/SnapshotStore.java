@@ -51,6 +51,7 @@ public final class SnapshotStore {
     private volatile PieceWindow window = new PieceWindow();
     private int drafted; // under this
     private final Map<Unlisted, Manifest> unlisted = new EnumMap<>(Unlisted.class); // under this
+    private volatile @Nullable String unreadableSaved;
     private final AtomicInteger spooled = new AtomicInteger();
 
     /** States that no log marks and no other member gets. The newest one of each kind is kept. */
@@ -100,6 +101,10 @@ public final class SnapshotStore {
         }
         Stream.concat(store.published.values().stream(), Stream.ofNullable(store.saved()))
                 .forEach(each -> store.checkpointOf(each).ifPresent(checkpoints::trust));
+        Optional.ofNullable(store.saved())
+                .filter(saved -> store.countFrom(saved.index()) == 0)
+                .flatMap(store::checkpointOf)
+                .ifPresent(checkpoints::savedAtStop);
         return store;
     }
 
@@ -109,6 +114,9 @@ public final class SnapshotStore {
             unlisted.put(kind, ManifestFile.decode(file.substring(kind.prefix.length()), content));
         } catch (DamagedSnapshotException e) {
             LOG.warn("the state in {} is damaged and not used: {}", file, e.getMessage());
+            if (kind == Unlisted.SAVED) {
+                unreadableSaved = file;
+            }
         }
     }
 
@@ -121,6 +129,11 @@ public final class SnapshotStore {
     /** The state of the last orderly stop, until the log marks a later snapshot. */
     public synchronized @Nullable Manifest saved() {
         return unlisted.get(Unlisted.SAVED);
+    }
+
+    /** The name of a damaged manifest of {@link #saved}; null if there is none. */
+    public @Nullable String unreadableSaved() {
+        return unreadableSaved;
     }
 
     /** Durable when it returns. The chunks stay until the next {@link #sweep}. */

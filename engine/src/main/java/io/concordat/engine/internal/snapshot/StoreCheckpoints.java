@@ -56,6 +56,7 @@ public final class StoreCheckpoints implements StoreKeeper {
     /** Kept, because its snapshot may not have begun yet. */
     private volatile String lastSaved = "";
 
+    private volatile String savedAtStop = "";
     private volatile boolean stopped;
 
     public StoreCheckpoints(Bytes cluster, int group, int node) {
@@ -182,16 +183,31 @@ public final class StoreCheckpoints implements StoreKeeper {
             return;
         }
         String name = state == null ? origin : name(index, state);
-        run("revert", () -> opened.revert(name));
+        try {
+            run("revert", () -> opened.revert(name));
+        } catch (StorageException e) {
+            throw name.equals(savedAtStop) ? StorageException.failed(e.getMessage() + ". " + cureFor(name), e) : e;
+        }
         if (!holds(opened, state)) {
             throw StorageException.failed(
                     "the checkpoint " + name + " of the durable store has " + summary(opened) + ", not "
-                            + (state == null ? "0 bytes" : state)
-                            + ". Empty the store and the data directory of this node, so that it"
-                            + " fetches the state from its peers",
+                            + (state == null ? "0 bytes" : state) + ". " + cureFor(name),
                     null);
         }
         working = opened;
+    }
+
+    /** Only the state of the last orderly stop needs this checkpoint. */
+    void savedAtStop(String name) {
+        savedAtStop = name;
+    }
+
+    private String cureFor(String damaged) {
+        return damaged.equals(savedAtStop)
+                ? "This checkpoint holds only the state of the last stop. Check the disk. If it is damaged, delete"
+                        + " it from the store (in a RocksDbStore, the directory checkpoints/" + damaged
+                        + "), and start the code that ran before that stop: it rebuilds the state from the log"
+                : "Empty the store and the data directory of this node, so that it fetches the state from its peers";
     }
 
     private static boolean holds(DurableStore opened, @Nullable Summary state) throws IOException {

@@ -52,7 +52,7 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     /** The syncs and signatures of an election do not get cheaper. */
     private static final int MOST_TURNS_FACTOR = 4;
 
-private static final List<String> BUILT_IN_SERVICES = List.of("counter", "lock", "limiter", "etcd");
+    private static final List<String> BUILT_IN_SERVICES = List.of("counter", "lock", "limiter", "etcd");
 
     public final LastingParts parts;
     private final Configuration first;
@@ -124,11 +124,14 @@ private static final List<String> BUILT_IN_SERVICES = List.of("counter", "lock",
     }
 
     @Override
-public final boolean isBuiltIn(int group) {
-return newest().group(group).map(GroupDefinition::services).filter(names -> !names.isEmpty() && BUILT_IN_SERVICES.containsAll(names)).isPresent();
-}
+    public final boolean isBuiltIn(int group) {
+        return newest().group(group)
+                .map(GroupDefinition::services)
+                .filter(names -> !names.isEmpty() && BUILT_IN_SERVICES.containsAll(names))
+                .isPresent();
+    }
 
-/** Each group asks, and a setup lists all groups. So they share one, or time and heap would be quadratic. */
+    /** Each group asks, and a setup lists all groups. So they share one, or time and heap would be quadratic. */
     @Override
     public HostSetup setup(Configuration configuration) throws StartRefused {
         long knownEpoch = known.epoch();

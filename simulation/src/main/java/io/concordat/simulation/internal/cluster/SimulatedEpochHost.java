@@ -192,11 +192,11 @@ final class SimulatedEpochHost implements EpochHost {
     }
 
     @Override
-public boolean isLarge(long savedBytes) {
-return world.plan.savedStatesAreLarge || EpochHost.super.isLarge(savedBytes);
-}
+    public boolean isLarge(long savedBytes) {
+        return world.plan.savedStatesAreLarge || EpochHost.super.isLarge(savedBytes);
+    }
 
-@Override
+    @Override
     public Bytes newKey() {
         incarnation.effect();
         return node.files.spareKey();

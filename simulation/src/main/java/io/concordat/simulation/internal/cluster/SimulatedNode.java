@@ -79,8 +79,8 @@ public final class SimulatedNode {
     private @Nullable SimulatedRuntime runtime;
     private @Nullable Runnable ifStoreIsNewer;
     private boolean mayFail;
-private boolean stopping;
-private boolean codeChanged;
+    private boolean stopping;
+    private boolean codeChanged;
     private boolean destroyed;
     private boolean lossAsLearner;
     private boolean hasLostState;
@@ -335,7 +335,7 @@ private boolean codeChanged;
         }
         host = null;
         epochs = null;
-stopping = false;
+        stopping = false;
         Incarnation next = new Incarnation(number, incarnation.number() + 1, name());
         cpu().ifPresent(own -> next.runOn(new BilledProcess(world.time, next, own)));
         incarnation = next;
@@ -358,10 +358,10 @@ stopping = false;
             epochs = parts;
             host = ReplicaHost.start(parts.newest(), parts);
             if (codeChanged) {
-codeChanged = false;
-changeSavedResults(open);
-}
-open.opened();
+                codeChanged = false;
+                changeSavedResults(open);
+            }
+            open.opened();
             ifStoreIsNewer = null;
         } catch (IOException | StartRefused e) {
             if (mayFail) {
@@ -506,7 +506,7 @@ open.opened();
     }
 
     private void end(boolean power) {
-reportRefusals();
+        reportRefusals();
         if (world.tracer.on()) {
             world.tracer.line(number, power ? "powercut" : "crash", "role=" + role() + " term=" + monitor.term());
         }

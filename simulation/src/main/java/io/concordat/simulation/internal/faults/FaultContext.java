@@ -221,7 +221,8 @@ final class FaultContext {
     /** Whether {@code node} runs with all its state, on a disk that has not hung after {@code since}. */
     static boolean whole(SimulatedNode node, long since) {
         return node.up()
-                && !node.incarnation().crashArmed() && !node.stopping()
+                && !node.incarnation().crashArmed()
+                && !node.stopping()
                 && node.intact()
                 && !node.differs()
                 && !node.learnerWithLoss()

@@ -109,9 +109,9 @@ public final class FaultInjector {
             grey.begin();
         }
         if (cluster.plan.stops != Stops.NEVER) {
-new StopFaults(context).begin();
-}
-differing().ifPresent(DifferingMembers::begin);
+            new StopFaults(context).begin();
+        }
+        differing().ifPresent(DifferingMembers::begin);
         if (changes != null) {
             changes.begin();
             if (cluster.plan.lateRollbacks && cluster.plan.faults.contains(FaultKind.ROLLBACK)) {
@@ -359,9 +359,9 @@ differing().ifPresent(DifferingMembers::begin);
             node.clock.drift(0);
             node.clock.late(cluster.plan.lateNanos);
             node.incarnation().disarm();
-if (node.stopping()) {
-node.crash();
-}
+            if (node.stopping()) {
+                node.crash();
+            }
             if (node.disk.isCorrupt()) {
                 storage.replace(node);
             }

@@ -13,8 +13,8 @@ public final class StateInvariants {
     private long damagedFrom = Long.MAX_VALUE;
     private long damagedUntil = Long.MAX_VALUE;
 
-/** The first node that has given up an undamaged state; 0 for none. */
-private int mistaken;
+    /** The first node that has given up an undamaged state; 0 for none. */
+    private int mistaken;
 
     StateInvariants(Checks checks) {
         this.checks = checks;

@@ -227,7 +227,7 @@ public final class ReplicaMonitor implements DiskImage.Listener {
     public void ended() {
         protocol = null;
         damage.outvoted(false);
-damage.changeReplayUpTo(0);
+        damage.changeReplayUpTo(0);
         role = Role.FOLLOWER;
         step = null;
     }
@@ -554,11 +554,11 @@ damage.changeReplayUpTo(0);
 
         @Override
         public void avoidLeading(boolean avoids) {
-            
+
             damage.outvoted(avoids);
             if (avoids) {
                 givesUpState();
-changes.outvoted();
+                changes.outvoted();
             }
             inner.avoidLeading(avoids);
         }

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateDamage {
     private static final int SHIFT = 48;
-private static final long OF_CHANGED_CODE = 0x4000;
+    private static final long OF_CHANGED_CODE = 0x4000;
 
     private final int node;
     private final StateInvariants invariants;
     private long pending;
     private long present;
-private long changedUpTo;
+    private long changedUpTo;
     private boolean outvoted;
     private int returns;
 
@@ -67,10 +67,10 @@ private long changedUpTo;
     /** What to store for the command at {@code order}, in place of {@code before}. */
     long stored(long before, long order, KeyedState state, Command command) {
         holds(before);
-if (command.index() <= changedUpTo) {
-present |= OF_CHANGED_CODE;
-}
-changedUpTo = 0;
+        if (command.index() <= changedUpTo) {
+            present |= OF_CHANGED_CODE;
+        }
+        changedUpTo = 0;
         if (pending != 0) {
             invariants.damaged(CommandPosition.indexOf(order));
             present = pending;

@@ -17,7 +17,12 @@ import java.util.stream.Stream;
  * @param named whether the list names changes, so that every seed has some. {@code all} leaves some seeds in epoch 0
  */
 public record FaultSelection(
-        Set<FaultKind> faults, Set<ChangeKind> changes, boolean named, CpuSelection cpu, GreySelection grey, Stops stops) {
+        Set<FaultKind> faults,
+        Set<ChangeKind> changes,
+        boolean named,
+        CpuSelection cpu,
+        GreySelection grey,
+        Stops stops) {
     private static final String CHANGES = "changes";
     private static final String CPU = "cpu";
     private static final String GREY = "grey";
@@ -50,7 +55,11 @@ public record FaultSelection(
             List<GreyFault> ofHosts = Arrays.stream(GreyFault.values())
                     .filter(kind -> word.equals(GREY) || word.equals(kind.word()))
                     .toList();
-            if (someFaults.isEmpty() && someChanges.isEmpty() && ofCpus.isEmpty() && ofHosts.isEmpty() && !word.equals(Stops.WORD)) {
+            if (someFaults.isEmpty()
+                    && someChanges.isEmpty()
+                    && ofCpus.isEmpty()
+                    && ofHosts.isEmpty()
+                    && !word.equals(Stops.WORD)) {
                 throw new IllegalArgumentException("no fault is called '" + word + "'; there are " + names());
             }
             faults.addAll(someFaults);
@@ -66,7 +75,8 @@ public record FaultSelection(
                 new CpuSelection(implied ? EnumSet.allOf(CpuFault.class) : cpu, !cpu.isEmpty()),
                 new GreySelection(
                         grey.isEmpty() && words.contains("all") ? EnumSet.allOf(GreyFault.class) : grey,
-                        !grey.isEmpty()), words.contains(Stops.WORD) ? Stops.ALWAYS : words.contains("all") ? Stops.IN_SOME_SEEDS : Stops.NEVER);
+                        !grey.isEmpty()),
+                words.contains(Stops.WORD) ? Stops.ALWAYS : words.contains("all") ? Stops.IN_SOME_SEEDS : Stops.NEVER);
     }
 
     private static String names() {

@@ -51,7 +51,7 @@ public final class SeededCpu {
         plan.cores = plan.cores > 0 ? plan.cores : cores;
         plan.faults = mild ? Set.of() : plan.faults;
         plan.greyFaults = mild ? Set.of() : plan.greyFaults;
-plan.stops = mild ? Stops.NEVER : plan.stops;
+        plan.stops = mild ? Stops.NEVER : plan.stops;
         // Progress is promised for settings and states like those of production.
         plan.changes = Set.of();
         plan.varied = false;

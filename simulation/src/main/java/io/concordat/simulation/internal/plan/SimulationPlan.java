@@ -41,7 +41,6 @@ public final class SimulationPlan implements Cloneable {
     /** A start treats every saved state as large, and so usually loads it without a replay. */
     public boolean savedStatesAreLarge;
 
-
     public Set<CpuFault> cpuFaults = Set.of();
     public boolean cpuFaultsInEverySeed;
 

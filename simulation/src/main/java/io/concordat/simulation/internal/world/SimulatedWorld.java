@@ -209,7 +209,7 @@ public abstract class SimulatedWorld implements VirtualTime.Observer {
                 && !changes.any()
                 && plan.costs == null
                 && plan.greyFaults.isEmpty()
-&& plan.stops == Stops.NEVER
+                && plan.stops == Stops.NEVER
                 && EnumSet.of(FaultKind.CLIENT_FLOOD, FaultKind.SLOW_READER).containsAll(plan.faults);
     }
 

@@ -27,13 +27,13 @@ class FaultSelectionTest {
     }
 
     @Test
-void allStopsNodesInSomeSeedsAndTheNameInEverySeed() {
-assertThat(FaultSelection.parse("all").stops()).isEqualTo(Stops.IN_SOME_SEEDS);
-assertThat(FaultSelection.parse("all,stop").stops()).isEqualTo(Stops.ALWAYS);
-assertThat(FaultSelection.parse("crash").stops()).isEqualTo(Stops.NEVER);
-}
+    void allStopsNodesInSomeSeedsAndTheNameInEverySeed() {
+        assertThat(FaultSelection.parse("all").stops()).isEqualTo(Stops.IN_SOME_SEEDS);
+        assertThat(FaultSelection.parse("all,stop").stops()).isEqualTo(Stops.ALWAYS);
+        assertThat(FaultSelection.parse("crash").stops()).isEqualTo(Stops.NEVER);
+    }
 
-@Test
+    @Test
     void anUnknownNameIsRefusedAndTheKnownOnesAreNamed() {
         assertThatThrownBy(() -> FaultKind.parse("crash,meteor"))
                 .isInstanceOf(IllegalArgumentException.class)
