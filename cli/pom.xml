@@ -87,7 +87,6 @@
     <dependency>
       <groupId>io.concordat</groupId>
       <artifactId>concordat-records</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <!-- Resolves Knossos. Jars of this scope are packed into ours as resources, and stay off the class path. -->
     <dependency>

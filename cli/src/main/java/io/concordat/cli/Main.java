@@ -1,5 +1,6 @@
 package io.concordat.cli;
 
+import io.concordat.cli.inspect.InspectCommand;
 import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Revisions;
 import io.concordat.cli.backup.BackupCommand;
@@ -139,8 +140,9 @@ public final class Main implements Runnable {
         boolean node = args.length > 0 && args[0].equals("node");
         if (!node && System.getProperty(QuietLogging.LEVEL) == null) {
             // The stderr of a command is for its errors; only a node logs there. Simulated disks fail all the time.
-            boolean simulated = args.length > 0 && args[0].equals("sim");
-            System.setProperty(QuietLogging.LEVEL, simulated ? "OFF" : "ERROR");
+            // An inspected machine would log old failures again, with whatever bytes their commands had.
+boolean silent = args.length > 0 && args[0].matches("sim|inspect");
+            System.setProperty(QuietLogging.LEVEL, silent ? "OFF" : "ERROR");
             boolean setsLimits = args.length > 0
                     && List.of("init", "found", "join", "restore", "config", "group", "change")
                             .contains(args[0]);
@@ -273,7 +275,8 @@ public final class Main implements Runnable {
         all.put("twins", TwinsCommand.class);
         all.put("robustness", RobustnessCommand.class);
         all.put("jepsen", JepsenCommand.class);
-        all.put("verify", VerifyCommand.class);
+        all.put("inspect", InspectCommand.class);
+all.put("verify", VerifyCommand.class);
         all.put("evidence", EvidenceCommand.class);
         all.put("commands", CommandsCommand.class);
         all.put("errors", ErrorsCommand.class);

@@ -1,5 +1,12 @@
 package io.concordat.node;
 
+import io.concordat.node.internal.directory.EpochFiles;
+import java.util.Map;
+import io.concordat.node.internal.restore.MemberCode;
+import io.concordat.node.internal.restore.MemberLogs;
+import java.util.function.ObjLongConsumer;
+import io.concordat.node.internal.restore.RecoveryPreview;
+import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.api.StateMachine;
 import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
@@ -32,7 +39,7 @@ import io.concordat.node.internal.restore.FloorChoice;
 import io.concordat.node.internal.restore.LostKeys;
 import io.concordat.node.internal.restore.OtherMembers;
 import io.concordat.node.internal.restore.SuccessorCluster;
-import io.concordat.node.internal.restore.Survivor;
+
 import io.concordat.node.internal.restore.WholeStateJob;
 import io.concordat.storage.StoppedDirectory;
 import java.io.IOError;
@@ -67,7 +74,9 @@ public final class ClusterRecovery {
     private final Path home;
     private final SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
     private final List<String> lostKeys = new ArrayList<>();
-    private @Nullable Path secret;
+    private final SortedMap<String, Long> until = new TreeMap<>();
+private ObjLongConsumer<String> progress = (group, index) -> {};
+private @Nullable Path secret;
     private long leastFloor;
     private Consumer<String> warnings = LoggerFactory.getLogger(ClusterRecovery.class)::warn;
     private Runnable beforeStep = () -> {};
@@ -119,6 +128,31 @@ public final class ClusterRecovery {
         return this;
     }
 
+    /**
+     * Continues {@code group} from its state after the entry {@code index}. Its later commands are dropped without
+     * being executed. Other groups keep theirs, and the present keys, settings and versions stay. A durable store must
+     * be that of this member.
+     */
+    public ClusterRecovery until(String group, long index) {
+        until.put(group, index);
+        return this;
+    }
+
+    /**
+     * What {@link #run} would drop and keep, as sentences for an operator. It changes nothing and needs no machine.
+     *
+     * @throws IOException also if an index of {@link #until} is out of reach; the message names the possible range
+     */
+    public List<String> preview() throws IOException {
+        return MemberLogs.read(home, warnings, logs -> RecoveryPreview.of(logs, until));
+    }
+
+    /** Gets the group and the index of each entry before it is executed. */
+    public ClusterRecovery onProgress(ObjLongConsumer<String> listener) {
+        progress = listener;
+        return this;
+    }
+
     /** Gets what an operator must know, such as clocks that contradict each other. By default it is logged. */
     public ClusterRecovery onWarning(Consumer<String> listener) {
         warnings = listener;
@@ -138,7 +172,7 @@ public final class ClusterRecovery {
      *
      * @throws ConfigRefused if a file or a machine is missing or wrong, or the other members have a quorum; then
      *     nothing was changed
-     * @throws IOException also if the directory is damaged or in use
+     * @throws IOException also if the directory is damaged or in use, or an index of {@link #until} is out of reach
      */
     public RestoredCluster run() throws IOException {
         NodeFile own = NodeFile.read(home);
@@ -146,6 +180,8 @@ public final class ClusterRecovery {
         try (StoppedDirectory data = new StoppedDirectory(home.resolve(NodeFile.DATA))) {
             if (!HomeSwap.interrupted(home)) {
                 prepare(NodeDirectory.read(home, own), data, swap);
+            } else if (!until.isEmpty()) {
+                warnings.accept("An interrupted recovery is being finished, with the indexes that were chosen then.");
             }
             return swap.finish();
         } catch (OutOfMemoryError e) {
@@ -167,7 +203,7 @@ public final class ClusterRecovery {
         ClusterFile first = directory.epochs().first();
         ReplayedNode survivor;
         try (Disk disk = data.read(first.id(), directory.own().node())) {
-            survivor = new Survivor(directory, disk, new MachineCatalog(machines, true)).replay();
+            survivor = replay(new MemberLogs(disk, directory.own().node(), first), directory.epochs());
         }
         // Not refused, because it may be the only member that is left.
         for (String group : survivor.outvoted()) {
@@ -214,6 +250,22 @@ public final class ClusterRecovery {
         }
         files.write();
         swap.commit(first.id(), cluster.result(survivor.indexes()));
+    }
+
+    private ReplayedNode replay(MemberLogs logs, EpochFiles epochs) throws IOException {
+        Map<Integer, Long> ends = new TreeMap<>();
+        for (Map.Entry<String, Long> each : until.entrySet()) {
+            StoredLog log = logs.require(MemberLogs.named(logs.configuration(), each.getKey()));
+            ends.put(log.history().group(), each.getValue());
+        }
+        MachineCatalog catalog = new MachineCatalog(machines, true);
+        ReplayedNode replayed = new ReplayedNode(logs.disk(), epochs.first().history(), epochs.known().configuration(),
+                new MemberCode(logs, catalog, false, progress), ends);
+        if (until.isEmpty() && replayed.indexes().values().stream().allMatch(index -> index <= 1)) {
+            throw ConfigRefused.usage(home + " contains no commands; nothing was changed", "another member, or a backup");
+        }
+        catalog.require(replayed.configuration());
+        return replayed;
     }
 
     /** The administrator's key may have been lost with the other machines, and the file that is left may be revoked. */

@@ -1,5 +1,14 @@
 package io.concordat.cli.backup;
 
+import io.concordat.cli.inspect.CommandListing;
+import io.concordat.node.internal.directory.HomeSwap;
+import io.concordat.cli.internal.MachineOptions;
+import io.concordat.node.internal.restore.MemberLogs;
+import io.concordat.cli.internal.PlainText;
+import io.concordat.cli.internal.ProgressLine;
+import io.concordat.node.internal.restore.RecoveryPreview;
+import io.concordat.node.internal.local.SingleMemberFile;
+import java.util.TreeMap;
 import io.concordat.api.StateMachine;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.internal.MemberNames;
@@ -28,7 +37,8 @@ import picocli.CommandLine.Parameters;
 /** Continues a cluster from one member. */
 @Command(
         name = "recover",
-        description = "Continue a cluster that has lost its quorum for good, from one stopped member. That"
+        description = "Continue a cluster from one stopped member, after it has lost its quorum for good or from"
+ + " before a bad command. That"
                 + " member becomes the only member of a new cluster, under raft. Acknowledged commands that"
                 + " are missing from its log are lost. Its old files are kept. If the command is"
                 + " interrupted, run it again.",
@@ -37,6 +47,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  concordat recover my/node-1 && concordat cluster up my",
             "  concordat recover my/node-1 --yes --classpath bank.jar --machine ledger=bank.Ledger",
+"  concordat recover my/node-1 --until main@811",
             "",
             "Exit status: 0 recovered, 1 the node runs or is damaged, 2 not confirmed, 8 a state machine is missing."
         })
@@ -53,26 +64,13 @@ public final class RecoverCommand extends ResultCommand {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
-    @Option(
-            names = "--classpath",
-            paramLabel = "JARS",
-            description = "Jars with services and state machines of your own, which the launcher adds to the"
-                    + " class path.")
-    @SuppressWarnings("UnusedVariable")
-    private @Nullable String classPath;
+    @Option(names = "--until", paramLabel = "GROUP@INDEX",
+            description = "Keep this group's entries up to and including INDEX, and drop its later commands. They"
+                    + " are shown first. Repeatable.")
+    private List<String> until = new ArrayList<>();
 
-    @Option(
-            names = "--machine",
-            paramLabel = "GROUP=CLASS",
-            description = "The class of the state machine for one of your program's groups. It needs a"
-                    + " constructor without parameters. Repeatable.")
-    private List<String> machines = new ArrayList<>();
-
-    @Option(
-            names = "--type",
-            paramLabel = "TYPE=CLASS",
-            description = "As --machine, for all groups of a type. Repeatable.")
-    private List<String> types = new ArrayList<>();
+    @Mixin
+    private MachineOptions code = new MachineOptions();
 
     @Option(
             names = "--drop-key",
@@ -89,31 +87,29 @@ public final class RecoverCommand extends ResultCommand {
 
     @Override
     public Integer call() throws IOException {
+        if (SingleMemberFile.read(home) != null) {
+            throw CommandFailed.usage(home + " is a group of one without ports, which cannot be recovered",
+                    "a member with ports; otherwise correct the data by a command, or go back to a copy");
+        }
         int node = NodeFile.read(home).node();
         ClusterRecovery recovery = ClusterRecovery.of(home);
-        for (String machine : machines) {
-            int at = machine.indexOf('=');
-            if (at < 1) {
-                throw CommandFailed.usage("--machine " + machine + " names no group", "GROUP=CLASS");
-            }
-            recovery.host(machine.substring(0, at), supplier(machine.substring(at + 1)));
-        }
-        for (String type : types) {
-            int at = type.indexOf('=');
-            if (at < 1) {
-                throw CommandFailed.usage("--type " + type + " names no type", "TYPE=CLASS");
-            }
-            Supplier<StateMachine> ofType = supplier(type.substring(at + 1));
-            recovery.hostType(type.substring(0, at), group -> ofType.get());
-        }
+        code.load().forEach(recovery::host);
+        Map<String, Long> ends = ends();
+        ends.forEach(recovery::until);
         secret.file().ifPresent(recovery::secret);
         lostKeys.forEach(recovery::dropKey);
         Warnings warnings = new Warnings();
-        recovery.floor(floor.least).onWarning(warnings);
-        if (!yes) {
+        recovery.floor(floor.least);
+        if (!ends.isEmpty() && !HomeSwap.interrupted(home)) {
+preview(ends);
+}
+if (!yes) {
             confirm();
         }
-        RestoredCluster made = recovery.run();
+        RestoredCluster made;
+        try (ProgressLine progress = new ProgressLine()) {
+            made = recovery.onProgress(progress::at).onWarning(text -> progress.aside(() -> warnings.accept(text))).run();
+        }
         NewMembers members = NewMembers.in(home);
         ClusterMember survivor = members.all().get(0);
         Output.say("WARNING: acknowledged commands that node " + MemberNames.shown(survivor) + " did not have are lost."
@@ -138,6 +134,34 @@ public final class RecoverCommand extends ResultCommand {
         return 0;
     }
 
+    private Map<String, Long> ends() {
+        Map<String, Long> ends = new TreeMap<>();
+        for (String end : until) {
+            int at = end.lastIndexOf('@');
+            if (!end.matches(".+@[0-9]{1,18}")) {
+                throw CommandFailed.usage("--until " + end + " is not a group and an index", "GROUP@INDEX, with an index from `concordat inspect log`");
+            }
+            if (ends.put(end.substring(0, at), Long.parseLong(end.substring(at + 1))) != null) {
+                throw CommandFailed.usage("--until names the group " + end.substring(0, at) + " twice", "one index for each group");
+            }
+        }
+        return ends;
+    }
+
+    private void preview(Map<String, Long> ends) throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (ProgressLine progress = new ProgressLine()) {
+            MemberLogs.read(home, lines::add, logs -> {
+                lines.addAll(RecoveryPreview.of(logs, ends));
+                for (Map.Entry<String, Long> end : ends.entrySet()) {
+                    lines.addAll(CommandListing.excerpt(logs, end.getKey(), end.getValue() + 1, progress));
+                }
+                return lines;
+            });
+        }
+        lines.forEach(line -> Output.say(PlainText.line(line)));
+    }
+
     private void confirm() throws IOException {
         if (Confirmation.given(WARNING.formatted(home))) {
             return;
@@ -148,22 +172,4 @@ public final class RecoverCommand extends ResultCommand {
                 "the answer yes, or --yes");
     }
 
-    private static Supplier<StateMachine> supplier(String name) {
-        Constructor<? extends StateMachine> constructor;
-        try {
-            constructor = Class.forName(name).asSubclass(StateMachine.class).getDeclaredConstructor();
-            constructor.setAccessible(true);
-        } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
-            throw CommandFailed.usage(
-                    "the state machine " + name + " cannot be loaded: " + e,
-                    "a class in --classpath that implements StateMachine and has a constructor without parameters");
-        }
-        return () -> {
-            try {
-                return constructor.newInstance();
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("the constructor of " + name + " has failed", e);
-            }
-        };
-    }
 }

@@ -1,5 +1,6 @@
 package io.concordat.cli.proof;
 
+import io.concordat.cli.inspect.ShownMessages;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -24,7 +25,9 @@ final class ReceiptFacts {
     static Map<String, Object> of(Receipt receipt, EpochProofs known) throws MalformedException {
         Map<String, Object> out = Json.object("ok", true, "proves", "receipt");
         out.put("group", receipt.context().group());
-        groupName(receipt.context().group(), known).ifPresent(name -> out.put("groupName", name));
+        Optional<ClusterFile.GroupEntry> group = group(receipt.context().group(), known);
+        group.ifPresent(found -> out.put("groupName", found.name()));
+        ShownMessages messages = new ShownMessages(group.map(ClusterFile.GroupEntry::services).orElse(List.of()));
         out.put("client", receipt.bundle().clientKey().toHex());
         clientsAt(receipt.context(), known).stream()
                 .filter(client -> client.key().equals(receipt.bundle().clientKey())
@@ -35,22 +38,23 @@ final class ReceiptFacts {
         out.put("epoch", receipt.context().epoch());
         out.put("index", receipt.batch().index());
         putBytes(out, "command", receipt.command());
-        out.put("refused", receipt.outcome().refused());
+        out.put("commandValue", messages.command(receipt.command()));
+out.put("refused", receipt.outcome().refused());
         putBytes(out, "result", receipt.outcome().bytes());
-        out.put(
-                "signers",
+        out.put("resultValue", messages.reply(receipt.command(), receipt.outcome().bytes()));
+out.put("signers",
                 receipt.replies().stream().map(Receipt.SignedReply::node).toList());
         return out;
     }
 
     /** A group's number is never used again, so any epoch can name it. */
-    private static Optional<String> groupName(int id, EpochProofs known) {
+    private static Optional<ClusterFile.GroupEntry> group(int id, EpochProofs known) {
         return Optional.ofNullable(known.history().configuration())
                 .flatMap(newest -> newest.group(id))
-                .map(GroupDefinition::name)
+                .map(group -> new ClusterFile.GroupEntry(id, group.name(), group.services()))
                 .or(() -> known.first().groups().stream()
                         .filter(group -> group.id() == id)
-                        .map(ClusterFile.GroupEntry::name)
+                        
                         .findFirst());
     }
 

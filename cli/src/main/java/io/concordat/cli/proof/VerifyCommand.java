@@ -1,5 +1,9 @@
 package io.concordat.cli.proof;
 
+import io.concordat.engine.internal.log.EpochRecords;
+import io.concordat.node.internal.local.LocalCluster;
+import io.concordat.config.Settings;
+import io.concordat.node.internal.local.SingleMemberFile;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.cli.CommandFailed;
@@ -94,14 +98,15 @@ public final class VerifyCommand extends ResultCommand {
                 return backup ? backup(file) : proofs(file);
             }
         }
-        ClusterFile cluster = ClusterFile.read(known == null ? home.resolve(ClusterFile.NAME) : known);
+        LocalCluster alone = known == null ? SingleMemberFile.read(home) : null;
+        ClusterFile cluster = alone == null ? ClusterFile.read(known == null ? home.resolve(ClusterFile.NAME) : known) : alone.file("raft", Settings.NONE);
         List<Integer> groups =
                 cluster.groups().stream().map(ClusterFile.GroupEntry::id).toList();
         Configuration first =
                 Configuration.first(cluster.roster(), List.of(), List.of(), cluster.settings(), cluster.revision());
-        AuditTerms terms = new AuditTerms(
-                cluster.limits(),
-                cluster.genesis(),
+        // Only its program has the limits of a group of one.
+AuditTerms terms = new AuditTerms(alone == null ? cluster.limits() : EpochRecords.ANY_SIZE,
+   alone == null ? cluster.genesis() : cluster.roster().membership(alone.genesisEpoch()),
                 Protocols.named(cluster.protocol()).proofs(),
                 new Ed25519Verifier(),
                 new LogAudit.Epochs(
@@ -208,7 +213,13 @@ public final class VerifyCommand extends ResultCommand {
                                     + " or a node's directory");
         }
         List<Map<String, Object>> found = ProofFile.check(file, ProofFile.keys(keys));
-        found.forEach(proof -> output.facts(Boolean.TRUE.equals(proof.get("ok")) ? "ok" : "PROVES NOTHING", proof));
+        for (Map<String, Object> proof : found) {
+            Map<String, Object> shown = new LinkedHashMap<>(proof);
+            if (!output.json()) {
+                shown.replaceAll((key, value) -> key.endsWith("Value") ? Json.of(value) : value);
+            }
+            output.facts(Boolean.TRUE.equals(proof.get("ok")) ? "ok" : "PROVES NOTHING", shown);
+        }
         for (Map<String, Object> proof : found) {
             if (!Boolean.TRUE.equals(proof.get("ok"))) {
                 throw new CommandFailed(

@@ -28,8 +28,7 @@ final class Modules {
             "remote",
             "node",
             "jepsen",
-            "etcd",
-            "cli");
+            "etcd", "records", "cli");
     static final Map<String, Set<String>> MAY_USE = Map.ofEntries(
             Map.entry("consensus-core", Set.of()),
             Map.entry("client", Set.of("consensus-core")),

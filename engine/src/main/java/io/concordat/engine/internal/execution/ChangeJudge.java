@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.ByteReader;
@@ -28,6 +29,19 @@ import org.jspecify.annotations.Nullable;
 public record ChangeJudge(EpochHistory history, Verifier verifier) {
     /** {@code end} is null unless this bundle ends the epoch. */
     record Verdict(BundleResult result, @Nullable EpochEnd end) {}
+
+    /** The configuration with which {@code batch} ends an epoch that has not ended before; null if it does not. */
+    public @Nullable Configuration decisionIn(Batch batch, long clusterNanos) {
+        for (Bundle bundle : batch.bundles()) {
+            if (bundle.isChange() && bundle.cluster().equals(history.cluster()) && bundle.group() == history.group()) {
+                EpochEnd end = judge(bundle, clusterNanos, null, () -> "").end();
+                if (end != null) {
+                    return end.next();
+                }
+            }
+        }
+        return null;
+    }
 
     /** {@code ended}: by an earlier bundle of the same batch. {@code version}: of the running state machine. */
     Verdict judge(Bundle bundle, long clusterNanos, @Nullable EpochEnd ended, Supplier<String> version) {

@@ -13,12 +13,17 @@ public final class ExecutedVersion {
 
     /** With blanks for line breaks; null if the log has no such record. */
     public static @Nullable String of(Disk disk, int group) throws StorageException {
+        ExecutionRules rules = rules(disk, group);
+        return rules == null ? null : rules.machine();
+    }
+
+    /** The version together with the limits of that epoch. */
+    public static @Nullable ExecutionRules rules(Disk disk, int group) throws StorageException {
         StoredRecord record = LogContents.get(disk.store(), group, RecordKind.EXECUTION_RULES, 0);
         if (record == null || record.payload().length() < Long.BYTES) {
             return null;
         }
         return ExecutionRules.decode(
-                        record.payload().slice(Long.BYTES, record.payload().length() - Long.BYTES))
-                .machine();
+                        record.payload().slice(Long.BYTES, record.payload().length() - Long.BYTES));
     }
 }

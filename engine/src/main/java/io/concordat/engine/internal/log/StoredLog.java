@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.log;
 
+import io.concordat.change.Configuration;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -22,7 +23,8 @@ public final class StoredLog {
         void next(LogEntry entry) throws StorageException;
     }
 
-    private StoredLog(Disk disk, int self, EpochHistory history) {
+    /** For a log whose epochs are known from elsewhere. */
+    public StoredLog(Disk disk, int self, EpochHistory history) {
         long since = history.since();
         this.history = history;
         this.setup = new LogSetup(
@@ -52,6 +54,12 @@ public final class StoredLog {
 
     LogSetup setup() {
         return setup;
+    }
+
+    /** Of an epoch after 0; null if the log no longer has it. */
+    public @Nullable Configuration configuration(long epoch) throws StorageException {
+        Configuration stored = EpochRecords.configuration(setup.disk(), history.group(), epoch);
+        return stored == null && epoch == history.epoch() ? history.certified() : stored;
     }
 
     /** Null for a log that holds its first entry. */

@@ -1,5 +1,10 @@
 package io.concordat.engine.internal.restore;
 
+import io.concordat.error.internal.Advice;
+import io.concordat.engine.internal.execution.BundleResult;
+import java.util.function.Consumer;
+import java.util.ServiceConfigurationError;
+import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.StateMachine;
 import io.concordat.batch.GroupContext;
@@ -45,12 +50,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the whole log of a stopped node, each entry under the rules of its epoch. Entries that were never committed
+ * Executes the log of a stopped node, each entry under the rules of its epoch. Entries that were never committed
  * are executed too, because this node cannot tell them from acknowledged ones. Entries after a change that has ended
  * their epoch are void. Changes nothing on the disk; a durable store gets one more checkpoint.
  */
 public final class LogReplay {
-    private final Disk disk;
+    
     private final StoredLog log;
     private final EpochHistory history;
     private final Code code;
@@ -58,8 +63,8 @@ public final class LogReplay {
     private long epoch;
     private GroupMachine machine;
     private final List<Fingerprint> confirmed;
-    private final MachineCalls calls;
-    private final SnapshotStore store;
+    private final String name;
+private final MachineCalls calls;
     private boolean rewritten;
 
     /** What the node runs. */
@@ -77,6 +82,9 @@ public final class LogReplay {
         default Verifier verifier() {
             return new Ed25519Verifier();
         }
+
+        /** Called before each entry, to show progress. */
+        default void executes(String group, long index) {}
     }
 
     /**
@@ -86,8 +94,9 @@ public final class LogReplay {
      */
     public record Result(FrozenGroup state, GroupDefinition executedAs, Configuration newest, boolean rewritten) {}
 
-    private LogReplay(Disk disk, StoredLog log, Code code) throws IOException {
-        this.disk = disk;
+    /** Begins at the newest stored state that holds no entry after {@code latest}. */
+    public LogReplay(Disk disk, StoredLog log, Code code, long latest) throws IOException {
+        
         this.log = log;
         this.history = log.history();
         this.code = code;
@@ -96,9 +105,9 @@ public final class LogReplay {
         this.epoch = history.epoch();
         checkpoints.findWith(() -> machines(false).store());
         this.confirmed = ConfirmedStates.read(disk).getOrDefault(history.group(), List.of());
-        this.calls = new MachineCalls(definition().name());
-        this.store = SnapshotStore.open(disk.snapshots(history.group()), checkpoints);
-        LoadedSnapshot loaded = snapshot();
+        this.name = definition().name();
+this.calls = new MachineCalls(name);
+        LoadedSnapshot loaded = new StoredStates(SnapshotStore.open(disk.snapshots(history.group()), checkpoints), log).load(latest);
         long index = loaded == null ? 0 : loaded.manifest().index();
         this.epoch = history.epochAt(index + 1);
         Settings agreed = charter().settings();
@@ -110,15 +119,46 @@ public final class LogReplay {
         judgeChanges();
     }
 
+    /** Executes the whole log. */
     public static Result run(Disk disk, StoredLog log, Code code) throws IOException {
-        LogReplay replay = new LogReplay(disk, log, code);
-        log.each(replay::execute);
-        EpochEnd end = replay.machine.end();
-        return new Result(
-                whole(replay.machine, replay.checkpoints, replay.definition()),
-                replay.definition(),
-                end == null ? replay.configuration() : end.next(),
-                replay.rewritten);
+        return upTo(disk, log, code, Long.MAX_VALUE).result(null);
+    }
+
+    /** Drops the entries after {@code last}, but keeps the changes of the cluster that they have decided. */
+    public static Result until(Disk disk, StoredLog log, Code code, long last) throws IOException {
+        LogSurvey survey = new LogSurvey(disk, log, code.verifier());
+        log.each(survey::add);
+        survey.requireReach(last);
+        return upTo(disk, log, code, last).result(survey.decided());
+    }
+
+    /** No entry after {@code last} reaches the state machine. */
+    public static LogReplay upTo(Disk disk, StoredLog log, Code code, long last) throws IOException {
+        LogReplay replay = new LogReplay(disk, log, code, last);
+        log.each(entry -> {
+            if (entry.index() <= last) {
+                replay.execute(entry, result -> {});
+            }
+        });
+        return replay;
+    }
+
+    /** {@code decided}: by an entry that may not have been executed. */
+    private Result result(@Nullable Configuration decided) throws StorageException {
+        EpochEnd end = epoch == history.epoch() ? machine.end() : null;
+        Configuration next = end == null ? decided : end.next();
+        return new Result(whole(machine, checkpoints, definition()), definition(),
+                next == null ? configuration(history.epoch()) : next, rewritten);
+    }
+
+    /** Without the content of a durable store. */
+    public FrozenGroup state() {
+        return machine.freeze();
+    }
+
+    /** As {@link Result#rewritten}. */
+    public boolean rewritten() {
+        return rewritten;
     }
 
     /** The state of a group after its first entry, for a group of which the node has nothing. */
@@ -148,7 +188,12 @@ public final class LogReplay {
         });
     }
 
-    private void execute(LogEntry entry) throws StorageException {
+    /**
+     * Executes the next entry, unless the state has it already or it is void.
+     *
+     * @param results gets the result of each bundle other than a query, in their order
+     */
+    public void execute(LogEntry entry, Consumer<BundleResult> results) throws StorageException {
         if (entry.index() <= machine.appliedIndex()) {
             return;
         }
@@ -167,49 +212,20 @@ public final class LogReplay {
             judgeChanges();
         }
         if (machine.end() == null) {
-            machine.apply(entry, query -> false, result -> {});
-            rewritten |= ReplayCheck.contradicts(confirmed, machine, calls)
-                    || ReplayCheck.contradicts(store.saved(), entry, machine, calls);
+            code.executes(name, entry.index());
+            try {
+                machine.apply(entry, query -> false, results).results().forEach(results);
+            } catch (StackOverflowError | InternalError | LinkageError | ServiceConfigurationError e) {
+                throw new StorageException(ErrorCode.FAILED, Advice.with(
+                        "entry " + entry.index() + " stops the state machine: " + Thrown.describe(e),
+                        "Correct the code or its class path, or go back with `concordat recover --until " + name + "@" + (entry.index() - 1) + "`."));
+            }
+            rewritten |= ReplayCheck.contradicts(confirmed, machine, calls);
         }
     }
 
     private void judgeChanges() {
         machine.judgeChangesBy(new ChangeJudge(history.upTo(epoch), code.verifier()));
-    }
-
-    /** The newest intact snapshot that the log continues; null if execution begins with the first entry. */
-    private @Nullable LoadedSnapshot snapshot() throws IOException {
-        LogStart start = log.start();
-        LogTail boundary = start == null ? LogTail.EMPTY : start.boundary();
-
-        // The base may not be marked yet. With it, no code of an earlier epoch is needed.
-        Manifest base = store.base(history.boundary(history.epoch()));
-        long newest = Math.max(
-                base == null ? 0 : base.index(),
-                start == null ? 0 : start.snapshot().index());
-        LoadedSnapshot saved = LoadedSnapshot.saved(store, newest, log::hash);
-        if (saved != null) {
-            return saved;
-        }
-        String damage = "its manifest is missing or damaged";
-        for (Manifest manifest : store.manifests()) {
-            boolean continued = (manifest.equals(base) && manifest.index() >= boundary.index())
-                    || (start != null
-                            && manifest.index() <= start.snapshot().index()
-                            && SnapshotStart.leadsOn(boundary, start.snapshot(), manifest, log::hash));
-            try {
-                if (continued) {
-                    return LoadedSnapshot.load(store, manifest);
-                }
-            } catch (DamagedSnapshotException e) {
-                damage = String.valueOf(e.getMessage());
-            }
-        }
-        if (boundary.index() > 0) {
-            throw failed("the log begins after " + boundary.index()
-                    + ", and no intact snapshot covers the earlier entries (" + damage + ")");
-        }
-        return null;
     }
 
     /** The rules of epoch 0 come from files. Returns whether they were adopted at the state {@code executed}. */
@@ -234,9 +250,13 @@ public final class LogReplay {
     }
 
     private Configuration configuration() throws StorageException {
-        Configuration found = epoch == 0 ? code.first() : EpochRecords.configuration(disk, history.group(), epoch);
+        return configuration(epoch);
+    }
+
+    private Configuration configuration(long of) throws StorageException {
+        Configuration found = of == 0 ? code.first() : log.configuration(of);
         if (found == null) {
-            throw failed("the configuration of epoch " + epoch + " is missing");
+            throw failed("the configuration of epoch " + of + " is missing");
         }
         return found;
     }

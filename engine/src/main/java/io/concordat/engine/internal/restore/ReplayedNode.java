@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.restore;
 
+import java.util.Map;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
@@ -19,21 +20,23 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What one stopped member has of its cluster: the state of each group after its whole log, and the configuration. */
+/** What one stopped member has of its cluster: the state of each group after its log, and the configuration. */
 public final class ReplayedNode implements SavedStates {
     private final List<String> outvoted = new ArrayList<>();
     private final SortedMap<Integer, LogReplay.Result> groups = new TreeMap<>();
     private final SortedMap<String, Long> indexes = new TreeMap<>();
-    private final Configuration configuration;
+    private final Map<Integer, Long> until;
+private final Configuration configuration;
 
     /**
      * Executes the logs.
      *
      * @param origin group 0 in epoch 0
      * @param known the newest configuration in the member's file of epochs
+     * @param until the last entry to keep, for the groups that do not keep their whole log
      */
-    public ReplayedNode(Disk disk, EpochHistory origin, @Nullable Configuration known, LogReplay.Code code)
-            throws IOException {
+    public ReplayedNode(Disk disk, EpochHistory origin, @Nullable Configuration known, LogReplay.Code code, Map<Integer, Long> until) throws IOException {
+this.until = until;
         StoredLog deciding = Objects.requireNonNull(StoredLog.open(disk, code.self(), origin, code.verifier()));
         LogReplay.Result main = replay(disk, deciding, code, "0");
         groups.put(0, main);
@@ -72,7 +75,8 @@ public final class ReplayedNode implements SavedStates {
             outvoted.add(name);
         }
         try {
-            return LogReplay.run(disk, log, code);
+            Long last = until.get(log.history().group());
+return last == null ? LogReplay.run(disk, log, code) : LogReplay.until(disk, log, code, last);
         } catch (StorageException e) {
             throw new StorageException(e.code(), "group " + name + ": " + e.getMessage(), e);
         }

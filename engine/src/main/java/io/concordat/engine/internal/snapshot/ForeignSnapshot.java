@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.snapshot;
 
+import io.concordat.api.View;
 import io.concordat.api.DurableStore.Summary;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -44,6 +45,15 @@ public final class ForeignSnapshot {
     /** With all keyed state in the heap, so that commands can be executed on it. */
     public FrozenGroup loadWhole() throws IOException {
         return with(LoadedSnapshot.load(store, manifest).state().freeze());
+    }
+
+    public Manifest manifest() {
+        return manifest;
+    }
+
+    /** As {@link LoadedSnapshot#each}. */
+    public void each(View.Visitor entries) throws IOException {
+        LoadedSnapshot.each(store, manifest, entries);
     }
 
     private FrozenGroup with(FrozenState keyed) {

@@ -16,4 +16,9 @@ public interface KeyedSections {
 
     /** Checks the state against the manifest, and shows its entries to {@code copy}. Holds few of them at a time. */
     void verify(View.Visitor copy) throws IOException;
+
+    /** Shows all entries, even the large ones that {@link #verify} may leave out. Holds few of them at a time. */
+    default void each(View.Visitor entries) throws IOException {
+        verify(entries);
+    }
 }

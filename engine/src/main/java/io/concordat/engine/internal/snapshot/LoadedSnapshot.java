@@ -157,6 +157,11 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         return excerpt;
     }
 
+    /** Streams all keyed entries, whatever the visitor returns. Each chunk is checked against the manifest first. */
+    public static void each(SnapshotStore store, Manifest manifest, View.Visitor entries) throws IOException {
+        sections(store, manifest).each(entries);
+    }
+
     private static KeyedSections sections(SnapshotStore store, Manifest manifest) {
         return manifest.keyed() instanceof BucketSummary buckets
                 ? new BucketSections(store, manifest, buckets)

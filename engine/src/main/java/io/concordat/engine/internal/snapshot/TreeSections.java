@@ -40,6 +40,14 @@ record TreeSections(SnapshotStore store, Manifest manifest) implements KeyedSect
         LoadedSnapshot.mustBe(manifest, manifest.keyed().root(), found);
     }
 
+    @Override
+    public void each(View.Visitor entries) throws IOException {
+        read((in, length) -> {
+            TreeRecords.each(in, length, entries);
+            return true;
+        });
+    }
+
     private <T> T read(Reader<T> reader) throws IOException {
         return read(store.keyedBytes(manifest), reader);
     }

@@ -77,6 +77,14 @@ public final class TreeRecords implements RecordCursor {
         return read(in, length, false, small).root();
     }
 
+    /** Shows the entries one at a time, without building the tree. */
+    public static void each(InputStream in, long length, View.Visitor entries) throws IOException, MalformedException {
+        for (RecordReader records = new RecordReader(in, length); records.next(); ) {
+            Object entry = records.entry();
+            entries.visit(Entries.key(entry), Entries.value(entry));
+        }
+    }
+
     private static TreeState read(InputStream in, long length, boolean keeps, View.Visitor visitor)
             throws IOException, MalformedException {
         TreeBuilder builder = new TreeBuilder(keeps);

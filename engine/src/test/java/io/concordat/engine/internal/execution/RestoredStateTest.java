@@ -95,6 +95,34 @@ class RestoredStateTest {
         append(1, client.commands(2, "after"));
 
         assertThat(said(replay(stored()))).isEqualTo("before after ");
+        LogReplay.Result earlier = until(disk, 2);
+        assertThat(said(earlier)).isEqualTo("before ");
+        assertThat(earlier.newest()).as("going back keeps the present epoch").isEqualTo(second);
+    }
+
+    @Test
+    void goingBackPassesACommandThatStopsTheMachineAndKeepsALaterChange() throws Exception {
+        append(0, client.open(HOUR), client.commands(1, "before"));
+        append(0, client.commands(2, "poison"));
+        append(0, change());
+        append(0, client.commands(3, "void"));
+        Disk stored = stored();
+
+        assertThatThrownBy(() -> replay(stored)).hasMessageContaining("entry 3 stops").hasMessageContaining("--until main@2");
+        LogReplay.Result earlier = until(stored, 2);
+
+        assertThat(said(earlier)).isEqualTo("before ");
+        assertThat(earlier.newest()).isEqualTo(second);
+        assertThatThrownBy(() -> until(stored, 5)).hasMessageContaining("from index 1 to 4");
+    }
+
+    @Test
+    void anIndexBeforeTheOldestSnapshotIsOutOfReach() throws Exception {
+        append(0, client.open(HOUR), client.commands(1, "before"));
+        Disk restored = restored(replay(stored()));
+
+        assertThatThrownBy(() -> until(restored, 76)).hasMessageContaining("from index 77 to 78");
+        assertThat(said(until(restored, 77))).isEqualTo("before ");
     }
 
     @Test
@@ -147,8 +175,19 @@ class RestoredStateTest {
     }
 
     private LogReplay.Result replay(Disk from) throws IOException {
-        StoredLog log = Objects.requireNonNull(StoredLog.open(from, 1, origin, new Ed25519Verifier()));
-        return LogReplay.run(from, log, new LogReplay.Code() {
+        return LogReplay.run(from, log(from), code());
+    }
+
+    private LogReplay.Result until(Disk from, long index) throws IOException {
+        return LogReplay.until(from, log(from), code(), index);
+    }
+
+    private StoredLog log(Disk from) throws IOException {
+        return Objects.requireNonNull(StoredLog.open(from, 1, origin, new Ed25519Verifier()));
+    }
+
+    private LogReplay.Code code() {
+        return new LogReplay.Code() {
             @Override
             public int self() {
                 return 1;
@@ -166,9 +205,7 @@ class RestoredStateTest {
 
             @Override
             public Supplier<StateMachine> machines(GroupDefinition group, Configuration configuration) {
-                return Diary::new;
-            }
-        });
+                return Diary::new; } };
     }
 
     private static String said(LogReplay.Result result) {
@@ -187,7 +224,10 @@ class RestoredStateTest {
 
         @Override
         public Bytes apply(Command command) {
-            note(command.bytes().toUtf8());
+            if (command.bytes().toUtf8().equals("poison")) {
+throw new StackOverflowError();
+}
+note(command.bytes().toUtf8());
             return Bytes.EMPTY;
         }
 

@@ -249,7 +249,7 @@ public final class MachineCatalog {
                             + "', for which this member has no state machine; every member must host it"
                             + (machines.isEmpty() ? "" : ". It has machines for " + machines.keySet()),
                     "a program that calls Concordat.node(directory).host(\"" + group + "\", …)"
-                            + "; for `concordat recover`, --classpath JARS --machine " + group + "=CLASS");
+                            + "; for `concordat recover` or `inspect`, --classpath JARS --machine " + group + "=CLASS");
         }
         return versions;
     }

@@ -47,7 +47,7 @@ public final class EpochFiles {
     }
 
     /** Writes nothing. Throws {@link ConfigRefused}, also for a {@code cluster.toml} that matches no epoch. */
-    static EpochFiles read(Path home, ClusterFile file) {
+    public static EpochFiles read(Path home, ClusterFile file) {
         FirstEpochFile stored = FirstEpochFile.read(home.resolve(NodeFile.DATA), file.id());
         EpochHistory known = history(home, stored == null ? file : stored.first());
         Configuration newest = known.configuration();

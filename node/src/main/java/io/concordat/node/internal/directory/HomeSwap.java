@@ -50,7 +50,7 @@ public final class HomeSwap {
     }
 
     /** Throws {@link ConfigRefused} while {@code home} holds parts of two clusters. */
-    static void requireFinished(Path home) {
+    public static void requireFinished(Path home) {
         if (interrupted(home)) {
             throw new ConfigRefused(
                     ErrorCode.STORAGE_FAILED,

@@ -64,7 +64,7 @@ public record LocalCluster(
     }
 
     /** Epoch 0, without addresses. {@code settings} may hold keys of a node too. */
-    ClusterFile file(String protocol, Settings settings) {
+    public ClusterFile file(String protocol, Settings settings) {
         TreeMap<String, String> agreed = new TreeMap<>();
         settings.values().forEach((name, value) -> {
             ConfigKey key = ConfigKeys.named(name);

@@ -1,5 +1,7 @@
 package io.concordat.node.internal.local;
 
+import org.jspecify.annotations.Nullable;
+import io.concordat.engine.disk.StorageException;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.Revisions;
 import io.concordat.error.ErrorCode;
@@ -67,6 +69,19 @@ public final class SingleMemberFile {
             return parse(file, Files.readAllLines(file, StandardCharsets.UTF_8));
         }
         return cluster;
+    }
+
+    /** Null unless {@code home} is that of a group of one without ports. Writes nothing. */
+    public static @Nullable LocalCluster read(Path home) throws IOException {
+        Path file = home.resolve(NAME);
+        if (!Files.exists(file) || Files.exists(home.resolve(NodeFile.NAME))) {
+            return null;
+        }
+        try {
+            return parse(file, Files.readAllLines(file, StandardCharsets.UTF_8));
+        } catch (StartRefused e) {
+            throw new StorageException(e.code(), String.valueOf(e.getMessage()), e);
+        }
     }
 
     /** From now on the directory is one of this release. */

@@ -45,7 +45,7 @@ public record FirstRevisionCommands(LockTable table, LockScheduler scheduler, Lo
     }
 
     /** Fills the last field up to today's length. */
-    private static Bytes padded(Bytes command) {
+    public static Bytes padded(Bytes command) {
         int kind = command.isEmpty() ? 0 : command.get(0);
         int missing = kind == ACQUIRE ? Long.BYTES : kind == RELEASE ? Long.BYTES - 1 : 0;
         return Bytes.concat(command, Bytes.wrap(new byte[missing]));

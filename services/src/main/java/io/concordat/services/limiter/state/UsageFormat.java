@@ -7,7 +7,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.services.internal.legacy.SecondRevisionBuckets;
 
 /** How a {@link Usage} is stored. */
-final class UsageFormat {
+public final class UsageFormat {
     /** No rate begins with this byte, so it tells the format from that of a single bucket. */
     private static final int FORMAT = 0x83;
 
@@ -36,7 +36,7 @@ final class UsageFormat {
         out.u64(bucket.debt());
     }
 
-    static Usage decode(Bytes value) {
+    public static Usage decode(Bytes value) {
         return switch (value.get(0) & 0xff) {
             case FORMAT -> Entry.decode(value, in -> read(in, Bucket::decode));
             case WITH_DEBTS ->

@@ -1,5 +1,7 @@
 package io.concordat.simulation.internal.restore;
 
+import io.concordat.error.ErrorCode;
+import io.concordat.engine.disk.StorageException;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
@@ -238,9 +240,30 @@ public final class Lineage {
     private void recover(int number) throws IOException {
         Member survivor = any(cluster.running());
         awaitAllCommands(survivor);
+        int group = any(cluster.configuration().groups()).id();
+        long index = applied(cluster.program(group).client(), survivor);
+        Count before = counts.getOrDefault(group, Count.ZERO);
+        boolean regrets = random.chance(0.6);
+        if (regrets) {
+            use();
+            awaitAllCommands(survivor);
+        }
         lose();
-        ReplayedNode replayed = survivor.stopped(
-                disk -> new ReplayedNode(disk, cluster.origin(), survivor.known.configuration(), survivor.code));
+        ReplayedNode replayed = survivor.stopped(disk -> {
+            Configuration known = survivor.known.configuration();
+            if (regrets) {
+                try {
+                    ReplayedNode earlier = new ReplayedNode(disk, cluster.origin(), known, survivor.code, Map.of(group, index));
+                    counts.put(group, before);
+                    note("recoveries-until");
+                    return earlier;
+                } catch (StorageException e) {
+                    // Snapshots may have put the index out of reach.
+                    world.require(e.code() == ErrorCode.USAGE, "restore-succeeds", e::toString);
+                }
+            }
+            return new ReplayedNode(disk, cluster.origin(), known, survivor.code, Map.of());
+        });
         Roster alone = new Roster("raft", List.of(voter(survivor.number)));
         succeed(number, replayed.configuration().withRoster(alone), replayed);
         note("recoveries");

@@ -33,7 +33,7 @@ class LineageTest {
         }
         assertThat(steps)
                 .containsExactlyInAnyOrder(
-                        "backups", "restores", "recoveries", "locks-added-after-restore", "shortened-sessions");
+                        "backups", "restores", "recoveries", "recoveries-until", "locks-added-after-restore", "shortened-sessions");
     }
 
     @Test

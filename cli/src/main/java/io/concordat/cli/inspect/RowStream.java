@@ -1,0 +1,55 @@
+package io.concordat.cli.inspect;
+
+import java.util.stream.Collectors;
+import java.util.function.Function;
+import io.concordat.node.Json;
+import java.util.List;
+import java.util.Map;
+import io.concordat.cli.Output;
+import io.concordat.cli.internal.PlainText;
+import io.concordat.cli.internal.ProgressLine;
+/** Prints any number of rows, one per line, and notes about them on stderr. */
+final class RowStream implements AutoCloseable {
+    private static final int BUFFERED_CHARS = 32 << 10;
+
+    final ProgressLine progress = new ProgressLine();
+    private final boolean json;
+    private final StringBuilder pending = new StringBuilder();
+
+    /** Ends the work when stdout takes nothing more, as after {@code | head}. */
+    static final class ReaderGone extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    RowStream(boolean json) {
+        this.json = json;
+    }
+
+    /** As text, tabs separate the {@code columns}. */
+    void print(Map<String, Object> row, Function<Map<String, Object>, List<String>> columns) {
+        pending.append(json ? PlainText.line(Json.of(row))
+                : columns.apply(row).stream().map(PlainText::line).collect(Collectors.joining("\t"))).append('\n');
+        if (pending.length() > BUFFERED_CHARS) {
+            flush();
+        }
+    }
+
+    void note(String text) {
+        flush();
+        progress.aside(() -> Output.say(PlainText.line("note: " + text)));
+    }
+
+    private void flush() {
+        progress.aside(() -> Output.out().print(pending));
+        pending.setLength(0);
+        if (Output.closed()) {
+            throw new ReaderGone();
+        }
+    }
+
+    @Override
+    public void close() {
+        progress.close();
+        flush();
+    }
+}

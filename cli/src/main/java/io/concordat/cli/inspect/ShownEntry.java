@@ -1,0 +1,120 @@
+package io.concordat.cli.inspect;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.Bytes;
+import io.concordat.services.internal.legacy.FirstRevisionLockRecords;
+import io.concordat.node.Json;
+import java.util.List;
+import io.concordat.services.lock.LockMessages.LockNeed;
+import io.concordat.services.lock.LockMessages.LockOwner;
+import io.concordat.bytes.MalformedException;
+import java.util.Map;
+import java.util.regex.Pattern;
+import io.concordat.services.limiter.RateLimit;
+import io.concordat.services.Services;
+import io.concordat.etcd.internal.state.StoredEvent;
+import io.concordat.services.limiter.state.UsageFormat;
+/**
+ * One entry of a machine's keyed state. The state has no list of its maps, so they are recognised by the prefixes of
+ * their keys.
+ *
+ * @param key without the prefix of the map
+ */
+record ShownEntry(String map, Bytes key, Bytes value, Layout layout) {
+    /** For the keys that a machine has written without a map. */
+    private static final String NO_MAP = "(keys)";
+
+    /** From 32 on, the length of a name could also be the first letter of a plain key. */
+    private static final Pattern LONG_NAME = Pattern.compile("[\\p{L}_.-]+\\d*");
+
+    private static final int SESSION_BYTES = 16;
+    private static final Layout PLAIN = (key, value) -> pair(key, ShownBytes.value(value));
+    private static final Layout OPAQUE = (key, value) -> pair(key, ShownBytes.hex(value));
+
+    /** Decodes a key and its value. */
+    interface Layout {
+        Map<String, Object> read(Bytes key, Bytes value) throws MalformedException;
+    }
+
+    static ShownEntry of(ShownMessages group, Bytes key, Bytes value) {
+        String service = group.serviceOf(key);
+        if (service == null) {
+            return ofUser("", key, value);
+        }
+        Bytes own = Services.rest(key, Services.prefix(service));
+        if (own.isEmpty() || !ShownMessages.BUILT_IN.contains(service)) {
+            return ofUser(service + "/", own, value);
+        }
+        if (service.equals("counter") && own.get(0) != (byte) 0xff) {
+            return new ShownEntry(service, own, value, ShownEntry::counter);
+        }
+        Bytes rest = ShownBytes.after(own, 1);
+        return switch (service + " " + (char) own.get(0)) {
+            case "lock h" -> new ShownEntry("lock/holds", rest, value, ShownEntry::hold);
+            case "lock w" -> new ShownEntry("lock/waiters", rest, value, ShownEntry::waiter);
+            case "limiter l" -> new ShownEntry("limiter/limits", rest, value, (name, limit) -> pair(name, ShownFields.of(ByteReader.all(limit, RateLimit::decode))));
+            case "limiter b" -> new ShownEntry("limiter/usage", rest, value, (name, usage) -> pair(name, ShownFields.of(UsageFormat.decode(usage))));
+            case "etcd r" -> new ShownEntry("etcd/history", rest, value, ShownEntry::event);
+            case "etcd l" -> new ShownEntry("etcd/leases", rest, value, (id, lease) -> pair(id.u64(0), Json.object("seconds", lease.u64(0), "deadline", lease.u64(8))));
+            case "etcd A" -> new ShownEntry("etcd/accounts", rest, value, (name, secret) -> pair(name, "(hidden)"));
+            default -> new ShownEntry(service + "/internal", own, value, OPAQUE);
+        };
+    }
+
+    /** Maps and timers begin with a length and a name. Timers set the highest bit of the length. */
+    private static ShownEntry ofUser(String scope, Bytes key, Bytes value) {
+        int length = key.isEmpty() ? 0 : key.get(0) & 0x7f;
+        String name = length == 0 || length >= key.length() ? null : ShownBytes.text(key.slice(1, length));
+        if (name == null || (length >= ' ' && !LONG_NAME.matcher(name).matches())) {
+            return new ShownEntry(scope + NO_MAP, key, value, PLAIN);
+        }
+        Bytes rest = ShownBytes.after(key, 1 + length);
+        if (key.get(0) > 0) {
+            return new ShownEntry(scope + name, rest, value, PLAIN);
+        }
+        return !rest.isEmpty() && rest.get(0) == 'k'
+                ? new ShownEntry(scope + name + "/timers", ShownBytes.after(rest, 1), value, (timer, time) -> pair(timer, Map.of("deadline", time.u64(0) ^ Long.MIN_VALUE)))
+                : new ShownEntry(scope + name + "/internal", rest, value, OPAQUE);
+    }
+
+    /** The fields {@code key} and {@code value}. */
+    Map<String, Object> fields() {
+        try {
+            return layout.read(key, value);
+        } catch (MalformedException | RuntimeException otherLayout) {
+            return pair(key, ShownBytes.hex(value));
+        }
+    }
+
+    private static Map<String, Object> pair(Object key, Object value) {
+        return Json.object("key", ShownFields.of(key), "value", value);
+    }
+
+    private static Map<String, Object> counter(Bytes name, Bytes stored) {
+        return pair(name, stored.length() == Long.BYTES ? stored.u64(0) : Json.object("value", stored.u64(0), "deadline", stored.u64(8)));
+    }
+
+    private static Map<String, Object> hold(Bytes key, Bytes stored) throws MalformedException {
+        ByteReader owner = new ByteReader(key);
+        Bytes lock = owner.sized(key.length());
+        ByteReader in = new ByteReader(FirstRevisionLockRecords.presentHold(stored));
+        int size = in.u32();
+        Map<String, Object> hold = Json.object("owner", new LockOwner(owner.raw(SESSION_BYTES), owner.raw(owner.remaining())), "mode", new LockNeed(in.u32(), size));
+        for (String field : List.of("fence", "since", "timeToLive", "deadline")) {
+            hold.put(field, in.u64());
+        }
+        return pair(lock, hold);
+    }
+
+    private static Map<String, Object> waiter(Bytes ticket, Bytes stored) throws MalformedException {
+        ByteReader in = new ByteReader(stored);
+        Bytes lock = in.sized(stored.length());
+        in.u32(); // the size of the semaphore
+        return pair(lock, Json.object("ticket", ticket.u64(0), "owner", new LockOwner(in.raw(SESSION_BYTES), in.sized(stored.length()))));
+    }
+
+    private static Map<String, Object> event(Bytes place, Bytes stored) {
+        StoredEvent event = new StoredEvent(place.u64(0), stored);
+        return pair(event.key(), Map.of(event.isDelete() ? "delete" : "put", ShownFields.of(event.keyValue())));
+    }
+}

@@ -1,0 +1,78 @@
+package io.concordat.cli.internal;
+
+import java.util.ArrayList;
+import io.concordat.cli.CommandFailed;
+import java.lang.reflect.Constructor;
+import java.util.List;
+import io.concordat.change.internal.MachineOfType;
+import io.concordat.change.internal.MachineVersions;
+import org.jspecify.annotations.Nullable;
+import java.util.SortedMap;
+import io.concordat.api.StateMachine;
+import java.util.function.Supplier;
+import java.util.TreeMap;
+import picocli.CommandLine.Option;
+/** The user's state machines, for the commands that execute a stored log. */
+public final class MachineOptions {
+    @Option(
+            names = "--classpath",
+            paramLabel = "JARS",
+            description = "Jars with services and state machines of your own, which the launcher adds to the"
+                    + " class path.")
+    @SuppressWarnings("UnusedVariable")
+    private @Nullable String classPath;
+
+    @Option(
+            names = "--machine",
+            paramLabel = "GROUP=CLASS",
+            description = "The class of the state machine for one of your program's groups. It needs a"
+                    + " constructor without parameters. Repeatable.")
+    private List<String> machines = new ArrayList<>();
+
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE=CLASS",
+            description = "As --machine, for all groups of a type. Repeatable.")
+    private List<String> types = new ArrayList<>();
+
+    /** Loads the classes. The key is the name of a group or a type. */
+    public SortedMap<String, Supplier<StateMachine>> load() {
+        SortedMap<String, Supplier<StateMachine>> all = new TreeMap<>();
+        for (String machine : machines) {
+            int at = machine.indexOf('=');
+            if (at < 1) {
+                throw CommandFailed.usage("--machine " + machine + " names no group", "GROUP=CLASS");
+            }
+            all.merge(machine.substring(0, at), supplier(machine.substring(at + 1)), MachineVersions::append);
+        }
+        for (String type : types) {
+            int at = type.indexOf('=');
+            if (at < 1) {
+                throw CommandFailed.usage("--type " + type + " names no type", "TYPE=CLASS");
+            }
+            String name = type.substring(0, at);
+            Supplier<StateMachine> ofType = supplier(type.substring(at + 1));
+            all.merge(name, new MachineOfType(name, group -> ofType.get()), MachineVersions::append);
+        }
+        return all;
+    }
+
+    private static Supplier<StateMachine> supplier(String name) {
+        Constructor<? extends StateMachine> constructor;
+        try {
+            constructor = Class.forName(name).asSubclass(StateMachine.class).getDeclaredConstructor();
+            constructor.setAccessible(true);
+        } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
+            throw CommandFailed.usage(
+                    "the state machine " + name + " cannot be loaded: " + e,
+                    "a class in --classpath that implements StateMachine and has a constructor without parameters");
+        }
+        return () -> {
+            try {
+                return constructor.newInstance();
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("the constructor of " + name + " has failed", e);
+            }
+        };
+    }
+}

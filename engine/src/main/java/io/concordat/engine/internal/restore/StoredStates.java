@@ -1,0 +1,90 @@
+package io.concordat.engine.internal.restore;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
+import io.concordat.engine.disk.Disk;
+import java.io.IOException;
+import java.util.List;
+import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.protocol.LogStart;
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.runtime.internal.Logs;
+import io.concordat.engine.internal.snapshot.Manifest;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.concordat.engine.internal.snapshot.LoadedSnapshot.SnapshotStart;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.StoredLog;
+import io.concordat.api.View;
+/** The snapshots and the saved state that the log of a stopped node continues. A replay begins at one of them. */
+public final class StoredStates {
+    private final SnapshotStore store;
+    private final LogTail boundary;
+    private final List<Manifest> newestFirst = new ArrayList<>();
+
+    /** For readers without the state machine, and so without its durable store. */
+    public StoredStates(Disk disk, StoredLog log) throws IOException {
+        this(SnapshotStore.open(disk.snapshots(log.history().group())), log);
+    }
+
+    StoredStates(SnapshotStore store, StoredLog log) throws IOException {
+        LogStart start = log.start();
+        this.store = store;
+        this.boundary = start == null ? LogTail.EMPTY : start.boundary();
+        // The base may not be marked yet. With it, no code of an earlier epoch is needed.
+        Manifest base = store.base(log.history().boundary(log.history().epoch()));
+        for (Manifest manifest : store.manifests()) {
+            if ((manifest.equals(base) && manifest.index() >= boundary.index())
+                    || (start != null
+                            && manifest.index() <= start.snapshot().index()
+                            && SnapshotStart.leadsOn(boundary, start.snapshot(), manifest, log::hash))) {
+                newestFirst.add(manifest);
+            }
+        }
+        Manifest saved = store.saved();
+        if (saved != null && saved.index() > boundary.index() && log.hash(saved.index()).equals(saved.hash())) {
+            newestFirst.add(saved);
+        }
+        newestFirst.sort(Comparator.comparingLong(Manifest::index).reversed());
+    }
+
+    /** The newest one that holds no entry after {@code index}. */
+    public Optional<Manifest> upTo(long index) {
+        return newestFirst.stream().filter(each -> each.index() <= index).findFirst();
+    }
+
+    /** The lowest index whose state a replay can produce. */
+    public long earliest() {
+        return boundary.index() == 0 ? 1 : newestFirst.stream().mapToLong(Manifest::index).min().orElse(boundary.index());
+    }
+
+    /** As {@link LoadedSnapshot#each}. */
+    public void each(Manifest manifest, View.Visitor entries) throws IOException {
+        LoadedSnapshot.each(store, manifest, entries);
+    }
+
+    /** The newest intact one that holds no entry after {@code index}; null if execution begins with the first entry. */
+    @Nullable LoadedSnapshot load(long index) throws IOException {
+        String damage = "its manifest is missing or damaged";
+        String later = "";
+        for (Manifest manifest : newestFirst) {
+            if (manifest.index() > index) {
+                later = ". The next stored state is at index " + manifest.index();
+                continue;
+            }
+            try {
+                return LoadedSnapshot.load(store, manifest);
+            } catch (DamagedSnapshotException e) {
+                damage = String.valueOf(e.getMessage());
+                Logs.of(StoredStates.class).error("a stored state is damaged and not used: {}", damage);
+            }
+        }
+        if (boundary.index() > 0) {
+            throw StorageException.failed("the log begins after " + boundary.index()
+                    + ", and no intact snapshot covers the earlier entries (" + damage + ")" + later, null);
+        }
+        return null;
+    }
+}
