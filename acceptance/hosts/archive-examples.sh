@@ -5,23 +5,8 @@
 # Only the ports differ from what a reader types. ARCHIVE names an archive whose libraries are already installed, and saves the build.
 #   [ARCHIVE=FILE] acceptance/run archive-examples
 . "$(dirname "$0")/../lib/lib.sh"
+. "$ROOT/acceptance/lib/archive.sh"
 needs openssl
-
-unpack() {
-  if [ -z "${ARCHIVE:-}" ]; then
-    (cd "$ROOT" && mvn -B -q install -Dmaven.test.skip=true -Dspotless.check.skip -Dmaven.javadoc.skip -pl bom,cli -am) || return 1
-    ARCHIVE=$(ls -t "$ROOT"/cli/target/concordat-*.tar.gz | head -1)
-  fi
-  tar -xzf "$ARCHIVE" -C "$WORK" --strip-components 1
-}
-
-# follow README: runs its sh blocks in one shell, which ends at the first failure and leaves no process behind
-follow() (
-  cd "$(dirname "$1")" || exit 1
-  commands=$(sed -n '/^```sh$/,/^```$/{/^```/!p}' "$1" | sed -E "s/^concordat init [^ ]+/& --base-port $(free_base_port)/")
-  unset CONCORDAT_CLASSPATH
-  PATH="$WORK/bin:$PATH" timeout 600 bash -exc "trap 'jobs -pr | xargs -r kill; wait' EXIT; $commands"
-)
 
 expect "the archive unpacks" unpack
 followed=0

@@ -212,10 +212,22 @@ class RocksDbStoreTest {
         assertThat(countAt(member, restored)).isEqualTo(2);
         assertThatThrownBy(() -> countAt(member, open("empty"))).hasMessageContaining("lacks the checkpoint");
 
-        ClusterRecovery.of(member).host("words", () -> new WordCounts(restored)).run();
+        long floor = ClusterRecovery.of(member)
+                .host("words", () -> new WordCounts(restored))
+                .run()
+                .floor();
         RocksDbStore recovered = open("recovered");
         assertThat(countAt(member, recovered)).isEqualTo(3);
         assertThat(recovered.summary().bytes()).isEqualTo(first.summary().bytes());
+
+        List<String> checkpoints = recovered.checkpoints();
+        ClusterRecovery back = ClusterRecovery.of(member)
+                .host("words", () -> new WordCounts(recovered))
+                .until("words", floor + 1);
+        assertThat(back.preview().get(0)).contains("1 command will be dropped");
+        back.run();
+        assertThat(countAt(member, open("earlier"))).isEqualTo(3);
+        assertThat(recovered.checkpoints()).as("the old member can still start").containsAll(checkpoints);
     }
 
     @Test

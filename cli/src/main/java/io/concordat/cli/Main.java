@@ -1,6 +1,5 @@
 package io.concordat.cli;
 
-import io.concordat.cli.inspect.InspectCommand;
 import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Revisions;
 import io.concordat.cli.backup.BackupCommand;
@@ -27,6 +26,7 @@ import io.concordat.cli.cluster.NodeCommand;
 import io.concordat.cli.cluster.PrepareCommand;
 import io.concordat.cli.cluster.StatusCommand;
 import io.concordat.cli.cluster.StatusCommand.HealthCommand;
+import io.concordat.cli.inspect.InspectCommand;
 import io.concordat.cli.internal.Arguments;
 import io.concordat.cli.internal.DoubtfulArguments;
 import io.concordat.cli.internal.PathArguments;
@@ -141,7 +141,7 @@ public final class Main implements Runnable {
         if (!node && System.getProperty(QuietLogging.LEVEL) == null) {
             // The stderr of a command is for its errors; only a node logs there. Simulated disks fail all the time.
             // An inspected machine would log old failures again, with whatever bytes their commands had.
-boolean silent = args.length > 0 && args[0].matches("sim|inspect");
+            boolean silent = args.length > 0 && args[0].matches("sim|inspect");
             System.setProperty(QuietLogging.LEVEL, silent ? "OFF" : "ERROR");
             boolean setsLimits = args.length > 0
                     && List.of("init", "found", "join", "restore", "config", "group", "change")
@@ -276,7 +276,7 @@ boolean silent = args.length > 0 && args[0].matches("sim|inspect");
         all.put("robustness", RobustnessCommand.class);
         all.put("jepsen", JepsenCommand.class);
         all.put("inspect", InspectCommand.class);
-all.put("verify", VerifyCommand.class);
+        all.put("verify", VerifyCommand.class);
         all.put("evidence", EvidenceCommand.class);
         all.put("commands", CommandsCommand.class);
         all.put("errors", ErrorsCommand.class);

@@ -1,12 +1,5 @@
 package io.concordat.node;
 
-import io.concordat.node.internal.directory.EpochFiles;
-import java.util.Map;
-import io.concordat.node.internal.restore.MemberCode;
-import io.concordat.node.internal.restore.MemberLogs;
-import java.util.function.ObjLongConsumer;
-import io.concordat.node.internal.restore.RecoveryPreview;
-import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.api.StateMachine;
 import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
@@ -24,6 +17,7 @@ import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.UserMachine;
+import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.restore.ReplayedNode;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
@@ -32,14 +26,17 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.code.MachineCatalog;
+import io.concordat.node.internal.directory.EpochFiles;
 import io.concordat.node.internal.directory.HomeSwap;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.restore.FloorChoice;
 import io.concordat.node.internal.restore.LostKeys;
+import io.concordat.node.internal.restore.MemberCode;
+import io.concordat.node.internal.restore.MemberLogs;
 import io.concordat.node.internal.restore.OtherMembers;
+import io.concordat.node.internal.restore.RecoveryPreview;
 import io.concordat.node.internal.restore.SuccessorCluster;
-
 import io.concordat.node.internal.restore.WholeStateJob;
 import io.concordat.storage.StoppedDirectory;
 import java.io.IOError;
@@ -49,10 +46,12 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -75,8 +74,8 @@ public final class ClusterRecovery {
     private final SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
     private final List<String> lostKeys = new ArrayList<>();
     private final SortedMap<String, Long> until = new TreeMap<>();
-private ObjLongConsumer<String> progress = (group, index) -> {};
-private @Nullable Path secret;
+    private ObjLongConsumer<String> progress = (group, index) -> {};
+    private @Nullable Path secret;
     private long leastFloor;
     private Consumer<String> warnings = LoggerFactory.getLogger(ClusterRecovery.class)::warn;
     private Runnable beforeStep = () -> {};
@@ -259,10 +258,15 @@ private @Nullable Path secret;
             ends.put(log.history().group(), each.getValue());
         }
         MachineCatalog catalog = new MachineCatalog(machines, true);
-        ReplayedNode replayed = new ReplayedNode(logs.disk(), epochs.first().history(), epochs.known().configuration(),
-                new MemberCode(logs, catalog, false, progress), ends);
+        ReplayedNode replayed = new ReplayedNode(
+                logs.disk(),
+                epochs.first().history(),
+                epochs.known().configuration(),
+                new MemberCode(logs, catalog, false, progress),
+                ends);
         if (until.isEmpty() && replayed.indexes().values().stream().allMatch(index -> index <= 1)) {
-            throw ConfigRefused.usage(home + " contains no commands; nothing was changed", "another member, or a backup");
+            throw ConfigRefused.usage(
+                    home + " contains no commands; nothing was changed", "another member, or a backup");
         }
         catalog.require(replayed.configuration());
         return replayed;

@@ -1,15 +1,16 @@
 package io.concordat.storage;
 
 import io.concordat.bytes.Bytes;
-import java.io.Closeable;
-import java.util.function.Consumer;
 import io.concordat.engine.disk.Disk;
-import io.concordat.error.ErrorCode;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.error.ErrorCode;
 import io.concordat.storage.DataDirectory.Identity;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /** The data directory of a stopped node, or a copy. Unlike a {@link StoppedDirectory}, not even its lock is written. */
 public final class InspectedDirectory implements Closeable {
     private final Path path;
@@ -35,7 +36,8 @@ public final class InspectedDirectory implements Closeable {
         }
         Seal.Mismatch broken = Seal.exists(path) ? Seal.verify(path) : null;
         if (broken != null) {
-            warnings.accept(path.resolve(broken.file()) + " has changed since the node stopped, so data may be missing. Run `concordat verify`.");
+            warnings.accept(path.resolve(broken.file())
+                    + " has changed since the node stopped, so data may be missing. Run `concordat verify`.");
         }
         return ReadOnlyDisk.open(path);
     }

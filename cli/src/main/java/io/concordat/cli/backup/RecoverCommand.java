@@ -1,34 +1,30 @@
 package io.concordat.cli.backup;
 
-import io.concordat.cli.inspect.CommandListing;
-import io.concordat.node.internal.directory.HomeSwap;
-import io.concordat.cli.internal.MachineOptions;
-import io.concordat.node.internal.restore.MemberLogs;
-import io.concordat.cli.internal.PlainText;
-import io.concordat.cli.internal.ProgressLine;
-import io.concordat.node.internal.restore.RecoveryPreview;
-import io.concordat.node.internal.local.SingleMemberFile;
-import java.util.TreeMap;
-import io.concordat.api.StateMachine;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
+import io.concordat.cli.inspect.CommandListing;
 import io.concordat.cli.internal.Confirmation;
+import io.concordat.cli.internal.MachineOptions;
+import io.concordat.cli.internal.PlainText;
+import io.concordat.cli.internal.ProgressLine;
 import io.concordat.files.ClientFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.ClusterRecovery;
 import io.concordat.node.RestoredCluster;
+import io.concordat.node.internal.directory.HomeSwap;
+import io.concordat.node.internal.local.SingleMemberFile;
+import io.concordat.node.internal.restore.MemberLogs;
+import io.concordat.node.internal.restore.RecoveryPreview;
 import java.io.IOException;
-import java.lang.reflect.Constructor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,7 +34,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "recover",
         description = "Continue a cluster from one stopped member, after it has lost its quorum for good or from"
- + " before a bad command. That"
+                + " before a bad command. That"
                 + " member becomes the only member of a new cluster, under raft. Acknowledged commands that"
                 + " are missing from its log are lost. Its old files are kept. If the command is"
                 + " interrupted, run it again.",
@@ -47,7 +43,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  concordat recover my/node-1 && concordat cluster up my",
             "  concordat recover my/node-1 --yes --classpath bank.jar --machine ledger=bank.Ledger",
-"  concordat recover my/node-1 --until main@811",
+            "  concordat recover my/node-1 --until main@811",
             "",
             "Exit status: 0 recovered, 1 the node runs or is damaged, 2 not confirmed, 8 a state machine is missing."
         })
@@ -64,7 +60,9 @@ public final class RecoverCommand extends ResultCommand {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
-    @Option(names = "--until", paramLabel = "GROUP@INDEX",
+    @Option(
+            names = "--until",
+            paramLabel = "GROUP@INDEX",
             description = "Keep this group's entries up to and including INDEX, and drop its later commands. They"
                     + " are shown first. Repeatable.")
     private List<String> until = new ArrayList<>();
@@ -88,7 +86,8 @@ public final class RecoverCommand extends ResultCommand {
     @Override
     public Integer call() throws IOException {
         if (SingleMemberFile.read(home) != null) {
-            throw CommandFailed.usage(home + " is a group of one without ports, which cannot be recovered",
+            throw CommandFailed.usage(
+                    home + " is a group of one without ports, which cannot be recovered",
                     "a member with ports; otherwise correct the data by a command, or go back to a copy");
         }
         int node = NodeFile.read(home).node();
@@ -101,14 +100,16 @@ public final class RecoverCommand extends ResultCommand {
         Warnings warnings = new Warnings();
         recovery.floor(floor.least);
         if (!ends.isEmpty() && !HomeSwap.interrupted(home)) {
-preview(ends);
-}
-if (!yes) {
+            preview(ends);
+        }
+        if (!yes) {
             confirm();
         }
         RestoredCluster made;
         try (ProgressLine progress = new ProgressLine()) {
-            made = recovery.onProgress(progress::at).onWarning(text -> progress.aside(() -> warnings.accept(text))).run();
+            made = recovery.onProgress(progress::at)
+                    .onWarning(text -> progress.aside(() -> warnings.accept(text)))
+                    .run();
         }
         NewMembers members = NewMembers.in(home);
         ClusterMember survivor = members.all().get(0);
@@ -139,10 +140,13 @@ if (!yes) {
         for (String end : until) {
             int at = end.lastIndexOf('@');
             if (!end.matches(".+@[0-9]{1,18}")) {
-                throw CommandFailed.usage("--until " + end + " is not a group and an index", "GROUP@INDEX, with an index from `concordat inspect log`");
+                throw CommandFailed.usage(
+                        "--until " + end + " is not a group and an index",
+                        "GROUP@INDEX, with an index from `concordat inspect log`");
             }
             if (ends.put(end.substring(0, at), Long.parseLong(end.substring(at + 1))) != null) {
-                throw CommandFailed.usage("--until names the group " + end.substring(0, at) + " twice", "one index for each group");
+                throw CommandFailed.usage(
+                        "--until names the group " + end.substring(0, at) + " twice", "one index for each group");
             }
         }
         return ends;
@@ -171,5 +175,4 @@ if (!yes) {
                         + " lacks would be lost",
                 "the answer yes, or --yes");
     }
-
 }

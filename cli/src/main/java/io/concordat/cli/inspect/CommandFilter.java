@@ -2,11 +2,12 @@ package io.concordat.cli.inspect;
 
 import io.concordat.batch.Batch;
 import io.concordat.cli.CommandFailed;
-import java.time.Instant;
 import io.concordat.node.Json;
+import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+
 /** The options that choose among the commands of a log. A command must match all of them. */
 final class CommandFilter {
     private static final int SHORTEST_KEY = 8;
@@ -17,13 +18,19 @@ final class CommandFilter {
     @Option(names = "--to", paramLabel = "INDEX", description = "The last index to list.")
     long to = Long.MAX_VALUE;
 
-    @Option(names = "--since", paramLabel = "TIME", description = "Only commands that were proposed at or after this time, such as 2030-01-31T14:00:00Z.")
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Only commands that were proposed at or after this time, such as 2030-01-31T14:00:00Z.")
     private Instant since = Instant.MIN;
 
     @Option(names = "--before", paramLabel = "TIME", description = "Only commands that were proposed before this time.")
     private Instant before = Instant.MAX;
 
-    @Option(names = "--client", paramLabel = "NAME|KEY", description = "Only the commands of this caller. The first 8 digits of a key suffice.")
+    @Option(
+            names = "--client",
+            paramLabel = "NAME|KEY",
+            description = "Only the commands of this caller. The first 8 digits of a key suffice.")
     private @Nullable String client;
 
     @Option(names = "--grep", paramLabel = "TEXT", description = "Only commands whose JSON contains this text.")
@@ -31,7 +38,8 @@ final class CommandFilter {
 
     void validate() {
         if (from < 0 || from > to || !since.isBefore(before)) {
-            throw CommandFailed.usage("no command can be in this range", "0 <= --from <= --to, and --since earlier than --before");
+            throw CommandFailed.usage(
+                    "no command can be in this range", "0 <= --from <= --to, and --since earlier than --before");
         }
     }
 
@@ -41,7 +49,9 @@ final class CommandFilter {
     }
 
     boolean admitsCaller(String key, @Nullable String name) {
-        return client == null || client.equals(name) || (client.length() >= SHORTEST_KEY && key.startsWith(client.toLowerCase(Locale.ROOT)));
+        return client == null
+                || client.equals(name)
+                || (client.length() >= SHORTEST_KEY && key.startsWith(client.toLowerCase(Locale.ROOT)));
     }
 
     boolean admitsCommand(Object shown) {

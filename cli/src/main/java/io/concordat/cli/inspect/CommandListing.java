@@ -1,38 +1,39 @@
 package io.concordat.cli.inspect;
 
-import java.util.ArrayList;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
-import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.execution.BundleResult.CommandResult;
-import java.util.function.Consumer;
-import java.time.format.DateTimeFormatter;
+import io.concordat.bytes.MalformedException;
 import io.concordat.change.GroupDefinition;
-import java.util.HashMap;
+import io.concordat.cli.internal.ProgressLine;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.execution.BundleResult;
+import io.concordat.engine.internal.log.StoredLog;
+import io.concordat.engine.internal.restore.LogReplay;
+import io.concordat.engine.internal.restore.LogSurvey;
+import io.concordat.node.Json;
+import io.concordat.node.internal.restore.MemberLogs;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
-import io.concordat.node.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import io.concordat.engine.internal.restore.LogReplay;
-import io.concordat.engine.internal.restore.LogSurvey;
-import io.concordat.bytes.MalformedException;
 import java.util.Map;
-import io.concordat.node.internal.restore.MemberLogs;
-import org.jspecify.annotations.Nullable;
-import io.concordat.cli.internal.ProgressLine;
-import io.concordat.engine.disk.StorageException;
-import io.concordat.engine.internal.log.StoredLog;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
-import java.time.format.DateTimeFormatterBuilder;
+import org.jspecify.annotations.Nullable;
+
 /** Turns the log of one group into a row for each command. It holds one entry at a time. */
 public final class CommandListing {
     private static final int EXCERPT_ROWS = 10;
     private static final int EXCERPT_CHARS = 200;
-    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+    private static final DateTimeFormatter TIME =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
     final StoredLog log;
     final LogSurvey survey;
@@ -44,7 +45,8 @@ public final class CommandListing {
     private final Map<Bytes, String> names = new HashMap<>();
     private long epoch = -1;
 
-    CommandListing(MemberLogs logs, GroupDefinition group, CommandFilter filter, Consumer<Map<String, Object>> rows) throws IOException {
+    CommandListing(MemberLogs logs, GroupDefinition group, CommandFilter filter, Consumer<Map<String, Object>> rows)
+            throws IOException {
         this.logs = logs;
         this.group = group;
         this.filter = filter;
@@ -55,19 +57,23 @@ public final class CommandListing {
     }
 
     /** The first commands from the index {@code from} on, for the preview of a recovery. */
-    public static List<String> excerpt(MemberLogs logs, String group, long from, ProgressLine progress) throws IOException {
+    public static List<String> excerpt(MemberLogs logs, String group, long from, ProgressLine progress)
+            throws IOException {
         List<String> lines = new ArrayList<>();
         CommandFilter filter = new CommandFilter();
         filter.from = from;
         new CommandListing(logs, MemberLogs.named(logs.configuration(), group), filter, row -> {
-            if (lines.size() < EXCERPT_ROWS) {
-                String line = String.join("  ", columns(row));
-                lines.add("  drops " + (line.length() > EXCERPT_CHARS ? line.substring(0, EXCERPT_CHARS) + "…" : line));
-            } else if (lines.size() == EXCERPT_ROWS) {
-                lines.add("  and more: `concordat inspect log DIR --group " + group + " --from " + from + "` lists all");
-                filter.to = 0;
-            }
-        }).run(null, progress);
+                    if (lines.size() < EXCERPT_ROWS) {
+                        String line = String.join("  ", columns(row));
+                        lines.add("  drops "
+                                + (line.length() > EXCERPT_CHARS ? line.substring(0, EXCERPT_CHARS) + "…" : line));
+                    } else if (lines.size() == EXCERPT_ROWS) {
+                        lines.add("  and more: `concordat inspect log DIR --group " + group + " --from " + from
+                                + "` lists all");
+                        filter.to = 0;
+                    }
+                })
+                .run(null, progress);
         return lines;
     }
 
@@ -77,11 +83,15 @@ public final class CommandListing {
             progress.at(group.name(), entry.index());
             Batch batch = entry.batch();
             if (!batch.intact()) {
-                throw StorageException.failed("group " + group.name() + ": a command of entry " + entry.index() + " differs from its digest", null);
+                throw StorageException.failed(
+                        "group " + group.name() + ": a command of entry " + entry.index() + " differs from its digest",
+                        null);
             }
             survey.add(entry);
             readNames(log.history().epochAt(entry.index()));
-            Iterator<Bundle> bundles = batch.bundles().stream().filter(bundle -> bundle.kind() != Bundle.Kind.QUERY).iterator();
+            Iterator<Bundle> bundles = batch.bundles().stream()
+                    .filter(bundle -> bundle.kind() != Bundle.Kind.QUERY)
+                    .iterator();
             try {
                 if (replay != null && entry.index() <= filter.to) {
                     replay.execute(entry, result -> list(batch, bundles.next(), result));
@@ -111,14 +121,19 @@ public final class CommandListing {
         if (bundle.kind() != Bundle.Kind.COMMANDS || !filter.admits(batch) || !filter.admitsCaller(key, name)) {
             return;
         }
-        Map<String, Object> head = Json.object("index", batch.index(), "time", TIME.format(Instant.ofEpochMilli(batch.wallMillis())));
+        Map<String, Object> head =
+                Json.object("index", batch.index(), "time", TIME.format(Instant.ofEpochMilli(batch.wallMillis())));
         head.put("group", group.name());
         head.put("client", key);
         if (name != null) {
             head.put("clientName", name);
         }
         head.put("session", bundle.session().toHex());
-        head.put("status", batch.index() > survey.last() ? "void" : batch.index() > survey.committed() ? "maybe-uncommitted" : "committed");
+        head.put(
+                "status",
+                batch.index() > survey.last()
+                        ? "void"
+                        : batch.index() > survey.committed() ? "maybe-uncommitted" : "committed");
         List<Bytes> commands;
         try {
             commands = bundle.commands();
@@ -141,9 +156,14 @@ public final class CommandListing {
         }
     }
 
-    private Map<String, Object> outcome(Bytes command, BundleResult result, BundleResult.@Nullable CommandResult reply) {
+    private Map<String, Object> outcome(
+            Bytes command, BundleResult result, BundleResult.@Nullable CommandResult reply) {
         if (reply == null) {
-            return Map.of("refused", result.error() == null ? "BUSY the session has too many unacknowledged replies" : result.error() + " " + result.message());
+            return Map.of(
+                    "refused",
+                    result.error() == null
+                            ? "BUSY the session has too many unacknowledged replies"
+                            : result.error() + " " + result.message());
         }
         Map<String, Object> outcome = reply.refused()
                 ? Json.object("refused", reply.bytes().toUtf8())

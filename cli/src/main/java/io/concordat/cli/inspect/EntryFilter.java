@@ -3,6 +3,7 @@ package io.concordat.cli.inspect;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+
 /** The options that choose among the entries of a state. */
 final class EntryFilter {
     @Option(names = "--entries", description = "Print the entries of all maps, instead of their sizes.")
@@ -14,7 +15,10 @@ final class EntryFilter {
     @Option(names = "--key", paramLabel = "KEY", description = "Print the entries with this key, as text or hex.")
     private @Nullable String key;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Print the entries whose keys begin with this text or hex.")
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description = "Print the entries whose keys begin with this text or hex.")
     private @Nullable String prefix;
 
     boolean wantsEntries() {

@@ -1,23 +1,29 @@
 package io.concordat.cli.inspect;
 
-import io.concordat.cli.CommandFailed;
-import java.nio.file.Files;
 import io.concordat.change.GroupDefinition;
-import java.io.IOException;
+import io.concordat.cli.CommandFailed;
 import io.concordat.engine.internal.restore.LogReplay;
 import io.concordat.engine.internal.restore.LogSurvey;
 import io.concordat.node.internal.restore.MemberLogs;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 /** Lists the commands in the logs of a stopped member. */
-@Command(name = "log",
+@Command(
+        name = "log",
         description = "List the commands in the log of a stopped member, or of a copy: index, the proposer's time,"
-            + " group, the caller's key and name, and the command. A note on stderr gives the range of each log.",
-        footer = {"", "Examples:", "  concordat inspect log my/node-1 --client billing --from 800 -o json",
-        "  concordat inspect log my/node-1 --replies --classpath bank.jar --machine ledger=bank.Ledger"})
+                + " group, the caller's key and name, and the command. A note on stderr gives the range of each log.",
+        footer = {
+            "",
+            "Examples:",
+            "  concordat inspect log my/node-1 --client billing --from 800 -o json",
+            "  concordat inspect log my/node-1 --replies --classpath bank.jar --machine ledger=bank.Ledger"
+        })
 final class InspectLogCommand extends Inspection {
     @Parameters(paramLabel = "DIR/node-I", description = "The directory of a member, or of a group of one.")
     private Path home = Path.of("");
@@ -25,14 +31,18 @@ final class InspectLogCommand extends Inspection {
     @Mixin
     private CommandFilter filter = new CommandFilter();
 
-    @Option(names = "--replies", description = "Execute the log, and show each reply. This needs the state machine, and a member's heap.")
+    @Option(
+            names = "--replies",
+            description = "Execute the log, and show each reply. This needs the state machine, and a member's heap.")
     private boolean replies;
 
     @Override
     void inspect(RowStream rows) throws IOException {
         filter.validate();
         if (Files.isRegularFile(home)) {
-            throw CommandFailed.usage(home + " is a file, and a backup holds no log", "a member's directory, or `concordat inspect state`");
+            throw CommandFailed.usage(
+                    home + " is a file, and a backup holds no log",
+                    "a member's directory, or `concordat inspect state`");
         }
         MemberLogs.read(home, rows::note, logs -> {
             for (GroupDefinition group : groups(logs, rows)) {
@@ -43,15 +53,22 @@ final class InspectLogCommand extends Inspection {
     }
 
     private void list(MemberLogs logs, GroupDefinition group, RowStream rows) throws IOException {
-        CommandListing listing = new CommandListing(logs, group, filter, row -> rows.print(row, CommandListing::columns));
+        CommandListing listing =
+                new CommandListing(logs, group, filter, row -> rows.print(row, CommandListing::columns));
         LogSurvey survey = listing.survey;
         long earliest = survey.states().earliest();
         LogReplay replay = replies
-                ? new LogReplay(logs.disk(), listing.log, code(logs, group, survey.states(), rows), Math.max(earliest, filter.from - 1))
+                ? new LogReplay(
+                        logs.disk(),
+                        listing.log,
+                        code(logs, group, survey.states(), rows),
+                        Math.max(earliest, filter.from - 1))
                 : null;
         listing.run(replay, rows.progress);
         rows.note("group " + group.name() + ": " + range(survey)
-                + (earliest > 1 ? " States and replies can be replayed from the snapshot at " + earliest + " on." : ""));
+                + (earliest > 1
+                        ? " States and replies can be replayed from the snapshot at " + earliest + " on."
+                        : ""));
         if (replay != null) {
             noteIfRewritten(replay, group, rows);
         }
@@ -62,6 +79,8 @@ final class InspectLogCommand extends Inspection {
             return "the log holds no entries.";
         }
         return "the log holds the entries " + survey.first() + " to " + survey.last()
-                + (survey.committed() == survey.last() ? ", all committed." : ". Those after " + survey.committed() + " may be uncommitted.");
+                + (survey.committed() == survey.last()
+                        ? ", all committed."
+                        : ". Those after " + survey.committed() + " may be uncommitted.");
     }
 }

@@ -1,48 +1,58 @@
 package io.concordat.cli.inspect;
 
-import io.concordat.files.BackupFile;
-import io.concordat.node.internal.restore.BackupSnapshots;
-import io.concordat.cli.CommandFailed;
+import io.concordat.api.KeyRange;
 import io.concordat.change.Configuration;
-import io.concordat.node.internal.code.ConfigurationChecks;
-import java.nio.file.Files;
-import io.concordat.engine.internal.snapshot.ForeignSnapshot;
-import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.change.GroupDefinition;
+import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.PathArguments;
+import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
-import java.io.IOException;
-import io.concordat.files.InputFile;
-import java.util.List;
+import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.restore.LogReplay;
 import io.concordat.engine.internal.restore.LogSurvey;
+import io.concordat.engine.internal.snapshot.ForeignSnapshot;
 import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.files.BackupFile;
+import io.concordat.files.InputFile;
+import io.concordat.node.internal.code.ConfigurationChecks;
+import io.concordat.node.internal.restore.BackupSnapshots;
 import io.concordat.node.internal.restore.MemberLogs;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Parameters;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import io.concordat.cli.internal.PathArguments;
-import io.concordat.engine.internal.log.StoredLog;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import io.concordat.api.KeyRange;
+import picocli.CommandLine.Parameters;
+
 /** Shows the state in a stopped member or in a backup. */
-@Command(name = "state",
+@Command(
+        name = "state",
         description = "List the maps of a stopped member or a backup with their sizes, or print their entries. Each"
-            + " row names the index of its state.",
-        footer = {"", "Examples:", "  concordat inspect state my.backup --map counter --prefix orders/",
-        "  concordat inspect state my/node-1 --at 811 --key alice --classpath bank.jar --machine ledger=bank.Ledger"})
+                + " row names the index of its state.",
+        footer = {
+            "",
+            "Examples:",
+            "  concordat inspect state my.backup --map counter --prefix orders/",
+            "  concordat inspect state my/node-1 --at 811 --key alice --classpath bank.jar --machine ledger=bank.Ledger"
+        })
 final class InspectStateCommand extends Inspection {
     /** Of a state and the log after it. So much can be replayed within the heap that a listing may take. */
     private static final long SMALL_BYTES = 16 << 20;
 
-    @Parameters(paramLabel = "DIR/node-I|BACKUP", converter = PathArguments.Source.class,
+    @Parameters(
+            paramLabel = "DIR/node-I|BACKUP",
+            converter = PathArguments.Source.class,
             description = "The directory of a member or of a group of one, or a backup; - for stdin.")
     private Path source = Path.of("");
 
-    @Option(names = "--at", paramLabel = "INDEX",
+    @Option(
+            names = "--at",
+            paramLabel = "INDEX",
             description = "Show one group's state after this entry. Executing the log up to there needs the state"
-                + " machine, and a member's heap.")
+                    + " machine, and a member's heap.")
     private @Nullable Long at;
 
     @Mixin
@@ -81,7 +91,8 @@ final class InspectStateCommand extends Inspection {
     private void ofBackup(ForeignSnapshot snapshot, GroupDefinition group, RowStream rows) throws IOException {
         Manifest stored = snapshot.manifest();
         if (at != null && at != stored.index()) {
-            throw CommandFailed.usage("a backup holds no log, and has group " + group.name() + " only at index " + stored.index(),
+            throw CommandFailed.usage(
+                    "a backup holds no log, and has group " + group.name() + " only at index " + stored.index(),
                     "no --at, or a member's directory");
         }
         StateListing listing = new StateListing(group, stored.index(), filter, rows);
@@ -102,12 +113,16 @@ final class InspectStateCommand extends Inspection {
         long index = at == null ? survey.last() : at;
         Manifest stored = survey.states().upTo(index).orElse(null);
         boolean behind = (stored == null ? 0 : stored.index()) < index;
-        boolean builtIn = !group.services().isEmpty() && ShownMessages.BUILT_IN.containsAll(group.services());
+        // A replay of epoch 0 needs the services of all groups.
+        boolean builtIn = !group.services().isEmpty()
+                && logs.configuration().groups().stream()
+                        .allMatch(each -> ShownMessages.BUILT_IN.containsAll(each.services()));
         boolean small = survey.bytesToReplay() + (stored == null ? 0 : stored.bytes()) <= SMALL_BYTES;
         if (behind && (at != null || hasMachine(logs.configuration(), group) || (builtIn && small))) {
             show(LogReplay.upTo(logs.disk(), log, code(logs, group, survey.states(), rows), index), group, rows);
             if (index > survey.committed()) {
-                rows.note("group " + group.name() + ": the entries after " + survey.committed() + " may be uncommitted.");
+                rows.note(
+                        "group " + group.name() + ": the entries after " + survey.committed() + " may be uncommitted.");
             }
             return;
         }
@@ -119,7 +134,8 @@ final class InspectStateCommand extends Inspection {
         if (behind) {
             String replay = " For the state there, pass --group " + group.name() + " --at " + index
                     + (builtIn ? "" : " " + codeOptions(logs.configuration(), group));
-            rows.note("group " + group.name() + ": " + (stored == null ? "no state is stored, and " : "") + "the log goes on to index " + index + "."
+            rows.note("group " + group.name() + ": " + (stored == null ? "no state is stored, and " : "")
+                    + "the log goes on to index " + index + "."
                     + (stored != null && stored.store() != null ? "" : replay));
         }
     }

@@ -1,33 +1,37 @@
 package io.concordat.cli.inspect;
 
-import java.util.ArrayList;
-import io.concordat.cli.CommandFailed;
+import io.concordat.api.StateMachine;
 import io.concordat.change.Configuration;
-import io.concordat.error.ErrorCode;
 import io.concordat.change.GroupDefinition;
-import java.io.IOException;
-import java.util.List;
-import io.concordat.engine.internal.restore.LogReplay;
-import io.concordat.node.internal.code.MachineCatalog;
-import io.concordat.engine.internal.execution.MachineFailure;
+import io.concordat.cli.CommandFailed;
+import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.MachineOptions;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.execution.MachineFailure;
+import io.concordat.engine.internal.execution.UserMachine;
+import io.concordat.engine.internal.restore.LogReplay;
+import io.concordat.engine.internal.restore.StoredStates;
 import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.error.ErrorCode;
+import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.restore.MemberCode;
 import io.concordat.node.internal.restore.MemberLogs;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
-import io.concordat.cli.ResultCommand;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
-import io.concordat.api.StateMachine;
-import io.concordat.engine.disk.StorageException;
-import io.concordat.engine.internal.restore.StoredStates;
-import java.util.function.Supplier;
 import java.util.TreeMap;
-import io.concordat.engine.internal.execution.UserMachine;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+
 /** What the subcommands of {@code inspect} share: the choice of groups, the user's code, and how they end. */
 abstract class Inspection extends ResultCommand {
-    @Option(names = "--group", paramLabel = "NAME", description = "Only this group. By default, those of --machine and --type, or else all.")
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description = "Only this group. By default, those of --machine and --type, or else all.")
     private @Nullable String group;
 
     @Mixin
@@ -45,16 +49,22 @@ abstract class Inspection extends ResultCommand {
         } catch (RowStream.ReaderGone e) {
             return 0;
         } catch (MachineFailure | UserMachine.ApplyFailedException e) {
-            throw new CommandFailed(ErrorCode.FAILED, String.valueOf(e.getMessage()), "the code that has executed this log")
+            throw new CommandFailed(
+                            ErrorCode.FAILED, String.valueOf(e.getMessage()), "the code that has executed this log")
                     .next("If a command stops the machine, end before its index, with --at or --to.");
         }
         return 0;
     }
 
     List<GroupDefinition> groups(Configuration configuration) {
-        machines.keySet().stream().filter(name -> !configuration.types().containsKey(name)).forEach(name -> MemberLogs.named(configuration, name));
-        return group != null ? List.of(MemberLogs.named(configuration, group))
-                : configuration.groups().stream().filter(each -> machines.isEmpty() || hasMachine(configuration, each)).toList();
+        machines.keySet().stream()
+                .filter(name -> !configuration.types().containsKey(name))
+                .forEach(name -> MemberLogs.named(configuration, name));
+        return group != null
+                ? List.of(MemberLogs.named(configuration, group))
+                : configuration.groups().stream()
+                        .filter(each -> machines.isEmpty() || hasMachine(configuration, each))
+                        .toList();
     }
 
     /** Those of {@link #groups} that the member has a log of. */
@@ -76,8 +86,13 @@ abstract class Inspection extends ResultCommand {
 
     /** The options that would bring the code of a group. */
     static String codeOptions(Configuration configuration, GroupDefinition of) {
-        return "--classpath JARS" + (of.services().isEmpty()
-                ? configuration.typeOf(of).map(type -> " --type " + type).orElse(" --machine " + of.name()) + "=CLASS" : "");
+        return "--classpath JARS"
+                + (of.services().isEmpty()
+                        ? configuration
+                                        .typeOf(of)
+                                        .map(type -> " --type " + type)
+                                        .orElse(" --machine " + of.name()) + "=CLASS"
+                        : "");
     }
 
     /** Throws if the machine is missing, or if a replay would write to its store. */
@@ -86,16 +101,19 @@ abstract class Inspection extends ResultCommand {
             throw MemberCode.storeWouldChange(of);
         }
         if (of.services().isEmpty() && !hasMachine(logs.configuration(), of)) {
-            throw new CommandFailed(ErrorCode.WRONG_CONFIGURATION,
-                    "the log of group " + of.name() + " must be executed, and its state machine is missing",
-                    codeOptions(logs.configuration(), of)).next("Pass these options, or choose another --group.");
+            throw new CommandFailed(
+                            ErrorCode.WRONG_CONFIGURATION,
+                            "the log of group " + of.name() + " must be executed, and its state machine is missing",
+                            codeOptions(logs.configuration(), of))
+                    .next("Pass these options, or choose another --group.");
         }
         return new MemberCode(logs, new MachineCatalog(machines, true), true, rows.progress::at);
     }
 
     static void noteIfRewritten(LogReplay replay, GroupDefinition of, RowStream rows) {
         if (replay.rewritten()) {
-            rows.note("group " + of.name() + ": this code gives other results than the members had. Use the code that they ran.");
+            rows.note("group " + of.name()
+                    + ": this code gives other results than the members had. Use the code that they ran.");
         }
     }
 }

@@ -1,13 +1,14 @@
 package io.concordat.cli.inspect;
 
-import java.util.stream.Collectors;
-import java.util.function.Function;
-import io.concordat.node.Json;
-import java.util.List;
-import java.util.Map;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.cli.internal.ProgressLine;
+import io.concordat.node.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
 /** Prints any number of rows, one per line, and notes about them on stderr. */
 final class RowStream implements AutoCloseable {
     private static final int BUFFERED_CHARS = 32 << 10;
@@ -27,8 +28,13 @@ final class RowStream implements AutoCloseable {
 
     /** As text, tabs separate the {@code columns}. */
     void print(Map<String, Object> row, Function<Map<String, Object>, List<String>> columns) {
-        pending.append(json ? PlainText.line(Json.of(row))
-                : columns.apply(row).stream().map(PlainText::line).collect(Collectors.joining("\t"))).append('\n');
+        pending.append(
+                        json
+                                ? PlainText.line(Json.of(row))
+                                : columns.apply(row).stream()
+                                        .map(PlainText::line)
+                                        .collect(Collectors.joining("\t")))
+                .append('\n');
         if (pending.length() > BUFFERED_CHARS) {
             flush();
         }

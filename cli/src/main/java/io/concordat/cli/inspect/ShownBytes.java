@@ -1,21 +1,22 @@
 package io.concordat.cli.inspect;
 
-import java.util.ArrayList;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import io.concordat.bytes.Bytes;
+import io.concordat.node.Json;
+import io.concordat.records.internal.cbor.RegularCbor;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import io.concordat.bytes.Bytes;
-import java.io.IOException;
-import io.concordat.node.Json;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonToken;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.regex.Pattern;
-import io.concordat.records.internal.cbor.RegularCbor;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import org.jspecify.annotations.Nullable;
+
 /** Turns users' bytes into values for {@link Json}, without their classes. Any client may have chosen the bytes. */
 final class ShownBytes {
     /** Together, these limits bound the heap and the time for one value. */
@@ -26,7 +27,9 @@ final class ShownBytes {
     private static final int MAX_NUMBER_BITS = 1 << 14;
     private static final int EXCERPT_BYTES = 1 << 10;
     private static final Pattern BINARY = Pattern.compile("[\\p{Cc}&&[^\\t\\r\\n]]");
-    private static final CBORFactory CBOR = CBORFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build();
+    private static final CBORFactory CBOR = CBORFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
 
     private final JsonParser parser;
     private int items;

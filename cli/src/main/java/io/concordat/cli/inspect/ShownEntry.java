@@ -2,18 +2,19 @@ package io.concordat.cli.inspect;
 
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
-import io.concordat.services.internal.legacy.FirstRevisionLockRecords;
+import io.concordat.bytes.MalformedException;
+import io.concordat.etcd.internal.state.StoredEvent;
 import io.concordat.node.Json;
-import java.util.List;
+import io.concordat.services.Services;
+import io.concordat.services.internal.legacy.FirstRevisionLockRecords;
+import io.concordat.services.limiter.RateLimit;
+import io.concordat.services.limiter.state.UsageFormat;
 import io.concordat.services.lock.LockMessages.LockNeed;
 import io.concordat.services.lock.LockMessages.LockOwner;
-import io.concordat.bytes.MalformedException;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import io.concordat.services.limiter.RateLimit;
-import io.concordat.services.Services;
-import io.concordat.etcd.internal.state.StoredEvent;
-import io.concordat.services.limiter.state.UsageFormat;
+
 /**
  * One entry of a machine's keyed state. The state has no list of its maps, so they are recognised by the prefixes of
  * their keys.
@@ -52,10 +53,25 @@ record ShownEntry(String map, Bytes key, Bytes value, Layout layout) {
         return switch (service + " " + (char) own.get(0)) {
             case "lock h" -> new ShownEntry("lock/holds", rest, value, ShownEntry::hold);
             case "lock w" -> new ShownEntry("lock/waiters", rest, value, ShownEntry::waiter);
-            case "limiter l" -> new ShownEntry("limiter/limits", rest, value, (name, limit) -> pair(name, ShownFields.of(ByteReader.all(limit, RateLimit::decode))));
-            case "limiter b" -> new ShownEntry("limiter/usage", rest, value, (name, usage) -> pair(name, ShownFields.of(UsageFormat.decode(usage))));
+            case "limiter l" ->
+                new ShownEntry(
+                        "limiter/limits",
+                        rest,
+                        value,
+                        (name, limit) -> pair(name, ShownFields.of(ByteReader.all(limit, RateLimit::decode))));
+            case "limiter b" ->
+                new ShownEntry(
+                        "limiter/usage",
+                        rest,
+                        value,
+                        (name, usage) -> pair(name, ShownFields.of(UsageFormat.decode(usage))));
             case "etcd r" -> new ShownEntry("etcd/history", rest, value, ShownEntry::event);
-            case "etcd l" -> new ShownEntry("etcd/leases", rest, value, (id, lease) -> pair(id.u64(0), Json.object("seconds", lease.u64(0), "deadline", lease.u64(8))));
+            case "etcd l" ->
+                new ShownEntry(
+                        "etcd/leases",
+                        rest,
+                        value,
+                        (id, lease) -> pair(id.u64(0), Json.object("seconds", lease.u64(0), "deadline", lease.u64(8))));
             case "etcd A" -> new ShownEntry("etcd/accounts", rest, value, (name, secret) -> pair(name, "(hidden)"));
             default -> new ShownEntry(service + "/internal", own, value, OPAQUE);
         };
@@ -73,7 +89,11 @@ record ShownEntry(String map, Bytes key, Bytes value, Layout layout) {
             return new ShownEntry(scope + name, rest, value, PLAIN);
         }
         return !rest.isEmpty() && rest.get(0) == 'k'
-                ? new ShownEntry(scope + name + "/timers", ShownBytes.after(rest, 1), value, (timer, time) -> pair(timer, Map.of("deadline", time.u64(0) ^ Long.MIN_VALUE)))
+                ? new ShownEntry(
+                        scope + name + "/timers",
+                        ShownBytes.after(rest, 1),
+                        value,
+                        (timer, time) -> pair(timer, Map.of("deadline", time.u64(0) ^ Long.MIN_VALUE)))
                 : new ShownEntry(scope + name + "/internal", rest, value, OPAQUE);
     }
 
@@ -91,7 +111,11 @@ record ShownEntry(String map, Bytes key, Bytes value, Layout layout) {
     }
 
     private static Map<String, Object> counter(Bytes name, Bytes stored) {
-        return pair(name, stored.length() == Long.BYTES ? stored.u64(0) : Json.object("value", stored.u64(0), "deadline", stored.u64(8)));
+        return pair(
+                name,
+                stored.length() == Long.BYTES
+                        ? stored.u64(0)
+                        : Json.object("value", stored.u64(0), "deadline", stored.u64(8)));
     }
 
     private static Map<String, Object> hold(Bytes key, Bytes stored) throws MalformedException {
@@ -99,7 +123,11 @@ record ShownEntry(String map, Bytes key, Bytes value, Layout layout) {
         Bytes lock = owner.sized(key.length());
         ByteReader in = new ByteReader(FirstRevisionLockRecords.presentHold(stored));
         int size = in.u32();
-        Map<String, Object> hold = Json.object("owner", new LockOwner(owner.raw(SESSION_BYTES), owner.raw(owner.remaining())), "mode", new LockNeed(in.u32(), size));
+        Map<String, Object> hold = Json.object(
+                "owner",
+                new LockOwner(owner.raw(SESSION_BYTES), owner.raw(owner.remaining())),
+                "mode",
+                new LockNeed(in.u32(), size));
         for (String field : List.of("fence", "since", "timeToLive", "deadline")) {
             hold.put(field, in.u64());
         }
@@ -110,7 +138,13 @@ record ShownEntry(String map, Bytes key, Bytes value, Layout layout) {
         ByteReader in = new ByteReader(stored);
         Bytes lock = in.sized(stored.length());
         in.u32(); // the size of the semaphore
-        return pair(lock, Json.object("ticket", ticket.u64(0), "owner", new LockOwner(in.raw(SESSION_BYTES), in.sized(stored.length()))));
+        return pair(
+                lock,
+                Json.object(
+                        "ticket",
+                        ticket.u64(0),
+                        "owner",
+                        new LockOwner(in.raw(SESSION_BYTES), in.sized(stored.length()))));
     }
 
     private static Map<String, Object> event(Bytes place, Bytes stored) {

@@ -1,16 +1,16 @@
 package io.concordat.cli.inspect;
 
-import io.concordat.services.limiter.state.BucketRules;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Protobuf;
+import io.concordat.services.limiter.state.BucketRules;
+import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.concordat.bytes.Protobuf;
-import java.lang.reflect.RecordComponent;
 import java.util.Set;
-import com.google.protobuf.Message;
-import com.google.protobuf.Descriptors.EnumValueDescriptor;
+
 /** Turns the records and Protobuf messages of the built-in services into values for {@link Json}. */
 final class ShownFields {
     /** The credentials in etcd's messages. A listing is passed around more freely than a data directory. */
@@ -45,7 +45,9 @@ final class ShownFields {
 
     static Map<String, Object> fields(Message message) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        message.getAllFields().forEach((field, value) -> fields.put(field.getName(), SECRET.contains(field.getName()) ? "(hidden)" : of(value)));
+        message.getAllFields()
+                .forEach((field, value) ->
+                        fields.put(field.getName(), SECRET.contains(field.getName()) ? "(hidden)" : of(value)));
         return fields;
     }
 

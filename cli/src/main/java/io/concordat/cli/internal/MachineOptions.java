@@ -1,17 +1,18 @@
 package io.concordat.cli.internal;
 
-import java.util.ArrayList;
-import io.concordat.cli.CommandFailed;
-import java.lang.reflect.Constructor;
-import java.util.List;
+import io.concordat.api.StateMachine;
 import io.concordat.change.internal.MachineOfType;
 import io.concordat.change.internal.MachineVersions;
-import org.jspecify.annotations.Nullable;
+import io.concordat.cli.CommandFailed;
+import java.lang.reflect.Constructor;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
-import io.concordat.api.StateMachine;
-import java.util.function.Supplier;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+
 /** The user's state machines, for the commands that execute a stored log. */
 public final class MachineOptions {
     @Option(

@@ -1,10 +1,11 @@
 package io.concordat.cli.internal;
 
+import io.concordat.cli.Output;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import io.concordat.cli.Output;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+
 /** Shows on a terminal's stderr how far long work has come. Work that ends within a second shows nothing. */
 public final class ProgressLine implements AutoCloseable {
     private static final String ERASE = "\r\u001b[K";

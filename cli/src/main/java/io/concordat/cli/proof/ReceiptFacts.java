@@ -1,12 +1,11 @@
 package io.concordat.cli.proof;
 
-import io.concordat.cli.inspect.ShownMessages;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
-import io.concordat.change.GroupDefinition;
+import io.concordat.cli.inspect.ShownMessages;
 import io.concordat.files.ClusterFile;
 import io.concordat.node.Json;
 import io.concordat.protocol.Receipt;
@@ -27,7 +26,8 @@ final class ReceiptFacts {
         out.put("group", receipt.context().group());
         Optional<ClusterFile.GroupEntry> group = group(receipt.context().group(), known);
         group.ifPresent(found -> out.put("groupName", found.name()));
-        ShownMessages messages = new ShownMessages(group.map(ClusterFile.GroupEntry::services).orElse(List.of()));
+        ShownMessages messages =
+                new ShownMessages(group.map(ClusterFile.GroupEntry::services).orElse(List.of()));
         out.put("client", receipt.bundle().clientKey().toHex());
         clientsAt(receipt.context(), known).stream()
                 .filter(client -> client.key().equals(receipt.bundle().clientKey())
@@ -39,10 +39,13 @@ final class ReceiptFacts {
         out.put("index", receipt.batch().index());
         putBytes(out, "command", receipt.command());
         out.put("commandValue", messages.command(receipt.command()));
-out.put("refused", receipt.outcome().refused());
+        out.put("refused", receipt.outcome().refused());
         putBytes(out, "result", receipt.outcome().bytes());
-        out.put("resultValue", messages.reply(receipt.command(), receipt.outcome().bytes()));
-out.put("signers",
+        out.put(
+                "resultValue",
+                messages.reply(receipt.command(), receipt.outcome().bytes()));
+        out.put(
+                "signers",
                 receipt.replies().stream().map(Receipt.SignedReply::node).toList());
         return out;
     }
@@ -54,7 +57,6 @@ out.put("signers",
                 .map(group -> new ClusterFile.GroupEntry(id, group.name(), group.services()))
                 .or(() -> known.first().groups().stream()
                         .filter(group -> group.id() == id)
-                        
                         .findFirst());
     }
 

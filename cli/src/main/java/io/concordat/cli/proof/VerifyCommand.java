@@ -1,17 +1,15 @@
 package io.concordat.cli.proof;
 
-import io.concordat.engine.internal.log.EpochRecords;
-import io.concordat.node.internal.local.LocalCluster;
-import io.concordat.config.Settings;
-import io.concordat.node.internal.local.SingleMemberFile;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.PathArguments;
 import io.concordat.cli.internal.UnusedOptions;
+import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.log.LogAudit;
 import io.concordat.engine.internal.log.LogAudit.AuditTerms;
 import io.concordat.error.ErrorCode;
@@ -22,6 +20,8 @@ import io.concordat.files.EpochsFile;
 import io.concordat.files.InputFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.Json;
+import io.concordat.node.internal.local.LocalCluster;
+import io.concordat.node.internal.local.SingleMemberFile;
 import io.concordat.node.internal.restore.BackupSnapshots;
 import io.concordat.node.internal.restore.ServiceDump;
 import io.concordat.remote.Backup;
@@ -99,14 +99,17 @@ public final class VerifyCommand extends ResultCommand {
             }
         }
         LocalCluster alone = known == null ? SingleMemberFile.read(home) : null;
-        ClusterFile cluster = alone == null ? ClusterFile.read(known == null ? home.resolve(ClusterFile.NAME) : known) : alone.file("raft", Settings.NONE);
+        ClusterFile cluster = alone == null
+                ? ClusterFile.read(known == null ? home.resolve(ClusterFile.NAME) : known)
+                : alone.file("raft", Settings.NONE);
         List<Integer> groups =
                 cluster.groups().stream().map(ClusterFile.GroupEntry::id).toList();
         Configuration first =
                 Configuration.first(cluster.roster(), List.of(), List.of(), cluster.settings(), cluster.revision());
         // Only its program has the limits of a group of one.
-AuditTerms terms = new AuditTerms(alone == null ? cluster.limits() : EpochRecords.ANY_SIZE,
-   alone == null ? cluster.genesis() : cluster.roster().membership(alone.genesisEpoch()),
+        AuditTerms terms = new AuditTerms(
+                alone == null ? cluster.limits() : EpochRecords.ANY_SIZE,
+                alone == null ? cluster.genesis() : cluster.roster().membership(alone.genesisEpoch()),
                 Protocols.named(cluster.protocol()).proofs(),
                 new Ed25519Verifier(),
                 new LogAudit.Epochs(

@@ -28,7 +28,9 @@ final class Modules {
             "remote",
             "node",
             "jepsen",
-            "etcd", "records", "cli");
+            "etcd",
+            "records",
+            "cli");
     static final Map<String, Set<String>> MAY_USE = Map.ofEntries(
             Map.entry("consensus-core", Set.of()),
             Map.entry("client", Set.of("consensus-core")),

@@ -1,21 +1,23 @@
 package io.concordat.cli.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
-import java.math.BigDecimal;
-import io.concordat.bytes.Bytes;
+
 import io.concordat.api.Codec;
-import io.concordat.node.Json;
-import io.concordat.cli.JsonText;
-import java.util.List;
-import java.util.Map;
-import io.concordat.engine.internal.state.MerkleState;
-import io.concordat.records.RecordCodec;
-import io.concordat.services.Services;
 import io.concordat.api.StateMap;
 import io.concordat.api.StateTimers;
-import org.junit.jupiter.api.Test;
+import io.concordat.bytes.Bytes;
+import io.concordat.cli.JsonText;
+import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.node.Json;
+import io.concordat.records.RecordCodec;
+import io.concordat.services.Services;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
+
 class ShownBytesTest {
     private static final ShownMessages SERVICES = new ShownMessages(ShownMessages.BUILT_IN);
 
@@ -25,9 +27,11 @@ class ShownBytesTest {
 
     @Test
     void aRecordIsJsonWithExactNumbers() {
-        Bytes pay = RecordCodec.of(Request.class).encode(new Pay("al", new BigDecimal("1.10"), 0.123456789, List.of(7L)));
+        Bytes pay =
+                RecordCodec.of(Request.class).encode(new Pay("al", new BigDecimal("1.10"), 0.123456789, List.of(7L)));
 
-        assertThat(shown(pay)).isEqualTo("{\"Pay\":{\"amount\":1.10,\"items\":[7],\"share\":0.123456789,\"to\":\"al\"}}");
+        assertThat(shown(pay))
+                .isEqualTo("{\"Pay\":{\"amount\":1.10,\"items\":[7],\"share\":0.123456789,\"to\":\"al\"}}");
         assertThat(shown(RecordCodec.of(Long.class).encode(100L))).isEqualTo("100");
     }
 
@@ -39,15 +43,23 @@ class ShownBytesTest {
 
     @Test
     void deepDamagedAndHostileValuesAreHex() {
-        for (String hex : List.of("81".repeat(100_000) + "00", "bf6161", "9b7fffffffffffffff", "a2616101616102", "1b5b324a",
-                "9f" + "a0".repeat(300_000) + "ff", "c2591000" + "11".repeat(4_096))) {
+        for (String hex : List.of(
+                "81".repeat(100_000) + "00",
+                "bf6161",
+                "9b7fffffffffffffff",
+                "a2616101616102",
+                "1b5b324a",
+                "9f" + "a0".repeat(300_000) + "ff",
+                "c2591000" + "11".repeat(4_096))) {
             assertThat(ShownBytes.value(Bytes.fromHex(hex))).isEqualTo(Map.of("hex", hex));
         }
     }
 
     @Test
     void aHugeValueIsCut() {
-        assertThat(shown(Bytes.wrap(new byte[3 << 20]))).startsWith("{\"bytes\":3145728,").hasSizeLessThan(3_000);
+        assertThat(shown(Bytes.wrap(new byte[3 << 20])))
+                .startsWith("{\"bytes\":3145728,")
+                .hasSizeLessThan(3_000);
     }
 
     @Test
@@ -60,7 +72,8 @@ class ShownBytesTest {
             }
             Bytes own = Bytes.wrap(bytes);
             Bytes marked = Bytes.concat(Services.prefix(ShownMessages.BUILT_IN.get(i % 4)), own);
-            Map<String, Object> row = ShownEntry.of(SERVICES, i % 3 == 0 ? own : marked, own).fields();
+            Map<String, Object> row =
+                    ShownEntry.of(SERVICES, i % 3 == 0 ? own : marked, own).fields();
             row.put("command", SERVICES.command(marked));
             row.put("reply", SERVICES.reply(marked, own));
 

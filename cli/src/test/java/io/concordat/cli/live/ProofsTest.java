@@ -195,8 +195,8 @@ class ProofsTest {
                 .containsEntry("command", signed.get("command"))
                 .containsEntry("result", signed.get("result"))
                 .containsEntry("commandValue", Map.of("counter", Map.of("Add", Map.of("name", "mailed", "delta", 1L))))
-.containsEntry("resultValue", Map.of("value", 1L))
-.doesNotContainKeys("clientName", "commandText");
+                .containsEntry("resultValue", Map.of("value", 1L))
+                .doesNotContainKeys("clientName", "commandText");
 
         for (String damaged : List.of(text.substring(1), text.substring(0, 300))) {
             Files.writeString(file, mail + damaged);

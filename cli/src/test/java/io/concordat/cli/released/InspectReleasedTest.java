@@ -1,22 +1,24 @@
 package io.concordat.cli.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Arrays;
-import java.nio.file.Files;
-import java.io.IOException;
+
+import io.concordat.cli.Ran;
 import io.concordat.node.Json;
+import io.concordat.storage.Volume;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.concordat.cli.Ran;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
-import io.concordat.storage.Volume;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 /** What each release has stored can be inspected, and stays as it is. No node runs. */
 @Tag("slow")
 class InspectReleasedTest {
@@ -34,8 +36,11 @@ class InspectReleasedTest {
     }
 
     private static Stream<String> stored(String ending) throws IOException {
-        return Volume.walk(Sample.STORED).stream().map(file -> Sample.STORED.relativize(file).toString())
-                .filter(name -> name.endsWith(ending)).map(name -> name.replace(ending, "")).sorted();
+        return Volume.walk(Sample.STORED).stream()
+                .map(file -> Sample.STORED.relativize(file).toString())
+                .filter(name -> name.endsWith(ending))
+                .map(name -> name.replace(ending, ""))
+                .sorted();
     }
 
     @ParameterizedTest
@@ -53,8 +58,11 @@ class InspectReleasedTest {
             for (Path home : homes.size() > 1 ? homes.subList(1, 3) : homes) {
                 assertCounters(home);
                 assertLogAndOrders(sample, home);
-                assertThat(inspect("log", home, "--group main --replies").exits(0).objects()).allSatisfy(row ->
-                    assertThat(Json.of(row.get("command"))).matches("\\{\"(counter|lock|limiter|etcd)\":\\{\"(?!hex).*"));
+                assertThat(inspect("log", home, "--group main --replies")
+                                .exits(0)
+                                .objects())
+                        .allSatisfy(row -> assertThat(Json.of(row.get("command")))
+                                .matches("\\{\"(counter|lock|limiter|etcd)\":\\{\"(?!hex).*"));
             }
             assertThat(files()).isEqualTo(before);
         }
@@ -67,20 +75,30 @@ class InspectReleasedTest {
 
         assertCounters(backup);
         Ran all = inspect("state", backup, "--entries").exits(0);
-        assertThat(all.out()).contains("\"map\":\"etcd/history\",\"key\":\"k44\"", "\"map\":\"limiter/limits\",\"key\":\"api\"", "\"fence\":");
+        assertThat(all.out())
+                .contains(
+                        "\"map\":\"etcd/history\",\"key\":\"k44\"",
+                        "\"map\":\"limiter/limits\",\"key\":\"api\"",
+                        "\"fence\":");
         assertThat(all.err()).contains("durable store are not shown");
-        assertThat(inspect("state", backup, "--group main --at 2").exits(2).err()).contains("only at index");
+        assertThat(inspect("state", backup, "--group main --at 2").exits(2).err())
+                .contains("only at index");
     }
 
     @Test
     void aReplayThatWouldWriteToAStoreIsRefused() throws IOException {
         try (Sample sample = new Sample("0.6/raft-restored", directory)) {
-            assertThat(inspect("log", sample.homes().get(0), "--group diary --replies").exits(2).err()).contains("durable store");
+            assertThat(inspect("log", sample.homes().get(0), "--group diary --replies")
+                            .exits(2)
+                            .err())
+                    .contains("durable store");
         }
     }
 
     private static void assertCounters(Path source) {
-        assertThat(inspect("state", source, "--group main --map counter --prefix c").exits(0).objects())
+        assertThat(inspect("state", source, "--group main --map counter --prefix c")
+                        .exits(0)
+                        .objects())
                 .hasSize(Sample.VALUES)
                 .anySatisfy(row -> assertThat(row).containsEntry("key", "c44").containsEntry("value", 1044L));
     }
@@ -97,7 +115,8 @@ class InspectReleasedTest {
     }
 
     private static Ran inspect(String what, Path source, String options) {
-        return Ran.json(Stream.concat(Stream.of("inspect", what, source.toString()), Stream.of(options.split(" "))).toArray(String[]::new));
+        return Ran.json(Stream.concat(Stream.of("inspect", what, source.toString()), Stream.of(options.split(" ")))
+                .toArray(String[]::new));
     }
 
     private Map<Path, String> files() throws IOException {

@@ -200,7 +200,8 @@ public final class GroupMachine {
 
     /** Passes on the entries of the user's machine, with the keys that it sees. */
     public static View.Visitor machineEntries(View.Visitor to) {
-        return (key, value) -> key.get(0) != MachineOpener.SCOPE.get(0) || to.visit(key.slice(1, key.length() - 1), value);
+        return (key, value) ->
+                key.get(0) != MachineOpener.SCOPE.get(0) || to.visit(key.slice(1, key.length() - 1), value);
     }
 
     /** Copies those of the visited entries that {@link #contradiction} compares. */

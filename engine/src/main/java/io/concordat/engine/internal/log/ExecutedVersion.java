@@ -24,6 +24,6 @@ public final class ExecutedVersion {
             return null;
         }
         return ExecutionRules.decode(
-                        record.payload().slice(Long.BYTES, record.payload().length() - Long.BYTES));
+                record.payload().slice(Long.BYTES, record.payload().length() - Long.BYTES));
     }
 }

@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.log;
 
-import io.concordat.change.Configuration;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.disk.Disk;

@@ -1,10 +1,5 @@
 package io.concordat.engine.internal.restore;
 
-import io.concordat.error.internal.Advice;
-import io.concordat.engine.internal.execution.BundleResult;
-import java.util.function.Consumer;
-import java.util.ServiceConfigurationError;
-import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.StateMachine;
 import io.concordat.batch.GroupContext;
@@ -23,6 +18,7 @@ import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.apply.ReplayCheck;
 import io.concordat.engine.internal.context.ConfirmedStates;
+import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.engine.internal.execution.ChangeJudge;
 import io.concordat.engine.internal.execution.EpochEnd;
 import io.concordat.engine.internal.execution.ExecutionRules;
@@ -31,21 +27,19 @@ import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.StoreRecord;
-import io.concordat.engine.internal.log.EpochRecords;
+import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.log.StoredLog;
-import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
 import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
-import io.concordat.engine.internal.snapshot.LoadedSnapshot.SnapshotStart;
-import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.error.ErrorCode;
-import io.concordat.protocol.LogStart;
-import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.error.internal.Advice;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.ServiceConfigurationError;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * their epoch are void. Changes nothing on the disk; a durable store gets one more checkpoint.
  */
 public final class LogReplay {
-    
+
     private final StoredLog log;
     private final EpochHistory history;
     private final Code code;
@@ -64,7 +58,8 @@ public final class LogReplay {
     private GroupMachine machine;
     private final List<Fingerprint> confirmed;
     private final String name;
-private final MachineCalls calls;
+    private final MachineCalls calls;
+    private final SnapshotStore store;
     private boolean rewritten;
 
     /** What the node runs. */
@@ -96,7 +91,7 @@ private final MachineCalls calls;
 
     /** Begins at the newest stored state that holds no entry after {@code latest}. */
     public LogReplay(Disk disk, StoredLog log, Code code, long latest) throws IOException {
-        
+
         this.log = log;
         this.history = log.history();
         this.code = code;
@@ -106,8 +101,9 @@ private final MachineCalls calls;
         checkpoints.findWith(() -> machines(false).store());
         this.confirmed = ConfirmedStates.read(disk).getOrDefault(history.group(), List.of());
         this.name = definition().name();
-this.calls = new MachineCalls(name);
-        LoadedSnapshot loaded = new StoredStates(SnapshotStore.open(disk.snapshots(history.group()), checkpoints), log).load(latest);
+        this.calls = new MachineCalls(name);
+        this.store = SnapshotStore.open(disk.snapshots(history.group()), checkpoints);
+        LoadedSnapshot loaded = new StoredStates(store, log).load(latest);
         long index = loaded == null ? 0 : loaded.manifest().index();
         this.epoch = history.epochAt(index + 1);
         Settings agreed = charter().settings();
@@ -147,8 +143,11 @@ this.calls = new MachineCalls(name);
     private Result result(@Nullable Configuration decided) throws StorageException {
         EpochEnd end = epoch == history.epoch() ? machine.end() : null;
         Configuration next = end == null ? decided : end.next();
-        return new Result(whole(machine, checkpoints, definition()), definition(),
-                next == null ? configuration(history.epoch()) : next, rewritten);
+        return new Result(
+                whole(machine, checkpoints, definition()),
+                definition(),
+                next == null ? configuration(history.epoch()) : next,
+                rewritten);
     }
 
     /** Without the content of a durable store. */
@@ -216,11 +215,15 @@ this.calls = new MachineCalls(name);
             try {
                 machine.apply(entry, query -> false, results).results().forEach(results);
             } catch (StackOverflowError | InternalError | LinkageError | ServiceConfigurationError e) {
-                throw new StorageException(ErrorCode.FAILED, Advice.with(
-                        "entry " + entry.index() + " stops the state machine: " + Thrown.describe(e),
-                        "Correct the code or its class path, or go back with `concordat recover --until " + name + "@" + (entry.index() - 1) + "`."));
+                throw new StorageException(
+                        ErrorCode.FAILED,
+                        Advice.with(
+                                "entry " + entry.index() + " stops the state machine: " + Thrown.describe(e),
+                                "Correct the code or its class path, or go back with `concordat recover --until " + name
+                                        + "@" + (entry.index() - 1) + "`."));
             }
-            rewritten |= ReplayCheck.contradicts(confirmed, machine, calls);
+            rewritten |= ReplayCheck.contradicts(confirmed, machine, calls)
+                    || ReplayCheck.contradicts(store.saved(), entry, machine, calls);
         }
     }
 

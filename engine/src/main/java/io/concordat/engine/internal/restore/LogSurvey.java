@@ -1,22 +1,23 @@
 package io.concordat.engine.internal.restore;
 
-import io.concordat.error.internal.Advice;
-import io.concordat.engine.internal.execution.ChangeJudge;
+import io.concordat.batch.LogEntry;
 import io.concordat.change.Configuration;
-import io.concordat.engine.internal.context.ConfirmedStates;
-import io.concordat.engine.disk.Disk;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.error.ErrorCode;
+import io.concordat.crypto.Verifier;
+import io.concordat.engine.disk.Disk;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.context.ConfirmedStates;
+import io.concordat.engine.internal.execution.ChangeJudge;
+import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.snapshot.Fingerprint;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
+import io.concordat.protocol.LogStart;
 import java.io.IOException;
 import java.util.List;
-import io.concordat.batch.LogEntry;
-import io.concordat.protocol.LogStart;
-import io.concordat.engine.internal.snapshot.Manifest;
 import org.jspecify.annotations.Nullable;
-import io.concordat.engine.disk.StorageException;
-import io.concordat.engine.internal.log.StoredLog;
-import io.concordat.crypto.Verifier;
+
 /**
  * What the log of a stopped node shows without a state machine: its range, how much of it is known to be committed, and
  * whether a change has ended its epoch. It gets the entries in their order.
@@ -41,11 +42,16 @@ public final class LogSurvey {
         this.stored = states.upTo(Long.MAX_VALUE).map(Manifest::index).orElse(0L);
         this.last = stored;
         // PBFT appends only what is decided. Raft stores no commit index, but executes only what is committed.
-        this.committed = history.roster().byzantine() || history.roster().voters().size() == 1
+        this.committed = history.roster().byzantine()
+                        || history.roster().voters().size() == 1
                 ? Long.MAX_VALUE
                 : ConfirmedStates.read(disk).getOrDefault(history.group(), List.of()).stream()
                         .mapToLong(Fingerprint::index)
-                        .reduce(Math.max(stored, history.boundary(history.epoch()).index() + 1), Math::max);
+                        .reduce(
+                                Math.max(
+                                        stored,
+                                        history.boundary(history.epoch()).index() + 1),
+                                Math::max);
     }
 
     /** Returns false for a void entry. */
@@ -90,16 +96,20 @@ public final class LogSurvey {
     }
 
     /** The change that has ended the log's epoch, if there is one. */
-    @Nullable Configuration decided() {
+    @Nullable
+    Configuration decided() {
         return decided;
     }
 
     /** Throws unless a replay can end at {@code index}. */
     public void requireReach(long index) throws StorageException {
         if (index < states.earliest() || index > last) {
-            throw new StorageException(ErrorCode.USAGE, Advice.with(
-                    "index " + index + " is out of reach: this member has the states from index " + states.earliest() + " to " + last,
-                    "Choose an index in that range, or try another member or a backup."));
+            throw new StorageException(
+                    ErrorCode.USAGE,
+                    Advice.with(
+                            "index " + index + " is out of reach: this member has the states from index "
+                                    + states.earliest() + " to " + last,
+                            "Choose an index in that range, or try another member or a backup."));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.restore;
 
-import java.util.Map;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,7 +26,7 @@ public final class ReplayedNode implements SavedStates {
     private final SortedMap<Integer, LogReplay.Result> groups = new TreeMap<>();
     private final SortedMap<String, Long> indexes = new TreeMap<>();
     private final Map<Integer, Long> until;
-private final Configuration configuration;
+    private final Configuration configuration;
 
     /**
      * Executes the logs.
@@ -35,8 +35,14 @@ private final Configuration configuration;
      * @param known the newest configuration in the member's file of epochs
      * @param until the last entry to keep, for the groups that do not keep their whole log
      */
-    public ReplayedNode(Disk disk, EpochHistory origin, @Nullable Configuration known, LogReplay.Code code, Map<Integer, Long> until) throws IOException {
-this.until = until;
+    public ReplayedNode(
+            Disk disk,
+            EpochHistory origin,
+            @Nullable Configuration known,
+            LogReplay.Code code,
+            Map<Integer, Long> until)
+            throws IOException {
+        this.until = until;
         StoredLog deciding = Objects.requireNonNull(StoredLog.open(disk, code.self(), origin, code.verifier()));
         LogReplay.Result main = replay(disk, deciding, code, "0");
         groups.put(0, main);
@@ -76,7 +82,7 @@ this.until = until;
         }
         try {
             Long last = until.get(log.history().group());
-return last == null ? LogReplay.run(disk, log, code) : LogReplay.until(disk, log, code, last);
+            return last == null ? LogReplay.run(disk, log, code) : LogReplay.until(disk, log, code, last);
         } catch (StorageException e) {
             throw new StorageException(e.code(), "group " + name + ": " + e.getMessage(), e);
         }

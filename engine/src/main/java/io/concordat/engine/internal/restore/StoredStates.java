@@ -1,23 +1,24 @@
 package io.concordat.engine.internal.restore;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
+import io.concordat.api.View;
 import io.concordat.engine.disk.Disk;
-import java.io.IOException;
-import java.util.List;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.StoredLog;
+import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.engine.internal.snapshot.LoadedSnapshot.SnapshotStart;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.runtime.internal.Logs;
-import io.concordat.engine.internal.snapshot.Manifest;
-import org.jspecify.annotations.Nullable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
-import io.concordat.engine.internal.snapshot.LoadedSnapshot.SnapshotStart;
-import io.concordat.engine.internal.snapshot.SnapshotStore;
-import io.concordat.engine.disk.StorageException;
-import io.concordat.engine.internal.log.StoredLog;
-import io.concordat.api.View;
+import org.jspecify.annotations.Nullable;
+
 /** The snapshots and the saved state that the log of a stopped node continues. A replay begins at one of them. */
 public final class StoredStates {
     private final SnapshotStore store;
@@ -44,7 +45,9 @@ public final class StoredStates {
             }
         }
         Manifest saved = store.saved();
-        if (saved != null && saved.index() > boundary.index() && log.hash(saved.index()).equals(saved.hash())) {
+        if (saved != null
+                && saved.index() > boundary.index()
+                && log.hash(saved.index()).equals(saved.hash())) {
             newestFirst.add(saved);
         }
         newestFirst.sort(Comparator.comparingLong(Manifest::index).reversed());
@@ -57,7 +60,9 @@ public final class StoredStates {
 
     /** The lowest index whose state a replay can produce. */
     public long earliest() {
-        return boundary.index() == 0 ? 1 : newestFirst.stream().mapToLong(Manifest::index).min().orElse(boundary.index());
+        return boundary.index() == 0
+                ? 1
+                : newestFirst.stream().mapToLong(Manifest::index).min().orElse(boundary.index());
     }
 
     /** As {@link LoadedSnapshot#each}. */
@@ -66,7 +71,8 @@ public final class StoredStates {
     }
 
     /** The newest intact one that holds no entry after {@code index}; null if execution begins with the first entry. */
-    @Nullable LoadedSnapshot load(long index) throws IOException {
+    @Nullable
+    LoadedSnapshot load(long index) throws IOException {
         String damage = "its manifest is missing or damaged";
         String later = "";
         for (Manifest manifest : newestFirst) {
@@ -82,8 +88,10 @@ public final class StoredStates {
             }
         }
         if (boundary.index() > 0) {
-            throw StorageException.failed("the log begins after " + boundary.index()
-                    + ", and no intact snapshot covers the earlier entries (" + damage + ")" + later, null);
+            throw StorageException.failed(
+                    "the log begins after " + boundary.index() + ", and no intact snapshot covers the earlier entries ("
+                            + damage + ")" + later,
+                    null);
         }
         return null;
     }

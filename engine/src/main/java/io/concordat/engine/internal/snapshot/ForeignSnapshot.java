@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.snapshot;
 
-import io.concordat.api.View;
 import io.concordat.api.DurableStore.Summary;
+import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.execution.FrozenGroup;

@@ -36,6 +36,7 @@ import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.RecordLog.LogSetup;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.restore.LogReplay;
+import io.concordat.engine.internal.restore.LogSurvey;
 import io.concordat.engine.internal.restore.RestoredGroup;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.protocol.LogWrite.RecordOp;
@@ -47,6 +48,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The log of a stopped node is executed, and its state becomes that of a new cluster. */
@@ -108,12 +110,34 @@ class RestoredStateTest {
         append(0, client.commands(3, "void"));
         Disk stored = stored();
 
-        assertThatThrownBy(() -> replay(stored)).hasMessageContaining("entry 3 stops").hasMessageContaining("--until main@2");
+        assertThatThrownBy(() -> replay(stored))
+                .hasMessageContaining("entry 3 stops")
+                .hasMessageContaining("--until main@2");
         LogReplay.Result earlier = until(stored, 2);
 
         assertThat(said(earlier)).isEqualTo("before ");
         assertThat(earlier.newest()).isEqualTo(second);
         assertThatThrownBy(() -> until(stored, 5)).hasMessageContaining("from index 1 to 4");
+    }
+
+    @Test
+    void underRaftWithSeveralVotersAnEntryThatWasNeverExecutedMayBeUncommitted() throws Exception {
+        append(0, client.open(HOUR), client.commands(1, "before"));
+        List<ClusterMember> four = IntStream.rangeClosed(1, 4)
+                .mapToObj(node -> new ClusterMember(
+                        node, Hash.of(Bytes.utf8("key " + node)).bytes(), true, "", 0, 0, ""))
+                .toList();
+
+        assertThat(committedAmong(new Roster("raft", four))).isEqualTo(1);
+        assertThat(committedAmong(new Roster("pbft", four))).isEqualTo(2);
+        assertThat(committedAmong(roster)).isEqualTo(2);
+    }
+
+    private long committedAmong(Roster members) throws IOException {
+        LogSurvey survey =
+                new LogSurvey(disk, new StoredLog(disk, 1, new EpochHistory(CLUSTER, members)), new Ed25519Verifier());
+        survey.add(last);
+        return survey.committed();
     }
 
     @Test
@@ -205,7 +229,9 @@ class RestoredStateTest {
 
             @Override
             public Supplier<StateMachine> machines(GroupDefinition group, Configuration configuration) {
-                return Diary::new; } };
+                return Diary::new;
+            }
+        };
     }
 
     private static String said(LogReplay.Result result) {
@@ -225,9 +251,9 @@ class RestoredStateTest {
         @Override
         public Bytes apply(Command command) {
             if (command.bytes().toUtf8().equals("poison")) {
-throw new StackOverflowError();
-}
-note(command.bytes().toUtf8());
+                throw new StackOverflowError();
+            }
+            note(command.bytes().toUtf8());
             return Bytes.EMPTY;
         }
 

@@ -1,9 +1,8 @@
 package io.concordat.node.internal.local;
 
-import org.jspecify.annotations.Nullable;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.Revisions;
+import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile.GroupEntry;
@@ -20,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code member.key} in the directory of an embedded group of one, readable by its owner alone; beside it {@code

@@ -1,21 +1,23 @@
 package io.concordat.node.internal.restore;
 
-import io.concordat.files.ConfigKeys;
-import io.concordat.files.ConfigRefused;
+import io.concordat.api.StateMachine;
 import io.concordat.change.Configuration;
-import io.concordat.node.internal.code.FirstConfiguration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.config.Limits;
-import io.concordat.engine.internal.restore.LogReplay;
-import io.concordat.node.internal.code.MachineCatalog;
-import io.concordat.engine.internal.execution.MachineSource;
-import java.util.function.ObjLongConsumer;
 import io.concordat.config.Settings;
-import io.concordat.api.StateMachine;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.restore.LogReplay;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.ConfigRefused;
+import io.concordat.node.internal.code.FirstConfiguration;
+import io.concordat.node.internal.code.MachineCatalog;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
+
 /** The code that executes the logs of a stopped member. If it is {@code readOnly}, it may have no durable store. */
-public record MemberCode(MemberLogs logs, MachineCatalog catalog, boolean readOnly, ObjLongConsumer<String> progress) implements LogReplay.Code {
+public record MemberCode(MemberLogs logs, MachineCatalog catalog, boolean readOnly, ObjLongConsumer<String> progress)
+        implements LogReplay.Code {
     @Override
     public int self() {
         return logs.node();
@@ -41,7 +43,8 @@ public record MemberCode(MemberLogs logs, MachineCatalog catalog, boolean readOn
     }
 
     public static ConfigRefused storeWouldChange(GroupDefinition group) {
-        return ConfigRefused.usage("the group " + group.name() + " keeps data in a durable store, which executing its log would change",
+        return ConfigRefused.usage(
+                "the group " + group.name() + " keeps data in a durable store, which executing its log would change",
                 "no --at, --replies or --machine for this group; or ClusterRecovery.until on copies of the member and its store");
     }
 

@@ -1,37 +1,38 @@
 package io.concordat.node.internal.restore;
 
-import java.util.ArrayList;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.GroupLimits;
+import io.concordat.config.Settings;
+import io.concordat.crypto.Verifier;
+import io.concordat.engine.disk.Disk;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.execution.ExecutionRules;
+import io.concordat.engine.internal.log.ExecutedVersion;
+import io.concordat.engine.internal.log.StoredLog;
+import io.concordat.engine.internal.restore.LogSurvey;
 import io.concordat.files.ClusterFile;
-import java.util.Collections;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
-import io.concordat.change.Configuration;
-import java.util.function.Consumer;
-import io.concordat.engine.disk.Disk;
-import io.concordat.node.internal.directory.EpochFiles;
-import io.concordat.change.internal.EpochHistory;
-import io.concordat.engine.internal.log.ExecutedVersion;
-import io.concordat.engine.internal.execution.ExecutionRules;
-import java.nio.file.Files;
-import io.concordat.change.GroupDefinition;
-import io.concordat.change.internal.GroupLimits;
-import io.concordat.node.internal.directory.HomeSwap;
-import java.io.IOException;
-import io.concordat.storage.InspectedDirectory;
-import java.util.List;
-import io.concordat.node.internal.local.LocalCluster;
-import io.concordat.engine.internal.restore.LogSurvey;
 import io.concordat.files.NodeFile;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.nio.file.Path;
+import io.concordat.node.internal.directory.EpochFiles;
+import io.concordat.node.internal.directory.HomeSwap;
 import io.concordat.node.internal.legacy.ReleasedSingleMember;
-import io.concordat.config.Settings;
+import io.concordat.node.internal.local.LocalCluster;
 import io.concordat.node.internal.local.SingleMemberFile;
-import io.concordat.engine.disk.StorageException;
-import io.concordat.engine.internal.log.StoredLog;
+import io.concordat.storage.InspectedDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
-import io.concordat.crypto.Verifier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /** The logs of a stopped member, by group. Reading them needs no state machine. */
 public final class MemberLogs {
     private final Disk disk;
@@ -63,7 +64,8 @@ public final class MemberLogs {
                     : Collections.nCopies(group.services().size(), "");
             groups.add(new GroupDefinition(group.id(), group.name(), group.services(), versions, 0));
         }
-        this.first = Configuration.first(file.roster(), file.enrolled(), groups, ConfigKeys.explicit(file.settings()), file.revision());
+        this.first = Configuration.first(
+                file.roster(), file.enrolled(), groups, ConfigKeys.explicit(file.settings()), file.revision());
         StoredLog main = Objects.requireNonNull(StoredLog.open(disk, node, file.history(), verifier));
         this.deciding = main.history();
         this.entered = Objects.requireNonNull(configuration(main, deciding.epoch()));
@@ -78,15 +80,18 @@ public final class MemberLogs {
     public static <T> T read(Path home, Consumer<String> warnings, Reading<T> reading) throws IOException {
         HomeSwap.requireFinished(home);
         if (!Files.isDirectory(home.resolve(NodeFile.DATA))) {
-            throw ConfigRefused.usage(home + " is not the directory of a member", "a directory that contains data/, such as DIR/node-1");
+            throw ConfigRefused.usage(
+                    home + " is not the directory of a member", "a directory that contains data/, such as DIR/node-1");
         }
         LocalCluster alone = SingleMemberFile.read(home);
         try (InspectedDirectory data = new InspectedDirectory(home.resolve(NodeFile.DATA));
                 Disk disk = data.read(warnings)) {
             ClusterFile file = alone == null
-                    ? EpochFiles.read(home, ClusterFile.read(home.resolve(ClusterFile.NAME))).first()
+                    ? EpochFiles.read(home, ClusterFile.read(home.resolve(ClusterFile.NAME)))
+                            .first()
                     : alone.file("raft", recordedLimits(disk));
-            return reading.from(new MemberLogs(disk, data.node(file.id()), file, alone != null && alone.genesisEpoch() > 0 ? alone : null));
+            return reading.from(new MemberLogs(
+                    disk, data.node(file.id()), file, alone != null && alone.genesisEpoch() > 0 ? alone : null));
         }
     }
 
@@ -122,8 +127,17 @@ public final class MemberLogs {
 
     /** Throws {@link ConfigRefused} if there is no such group. */
     public static GroupDefinition named(Configuration configuration, String group) {
-        return configuration.group(group).orElseThrow(() -> ConfigRefused.usage("there is no group '" + group + "'",
-                "one of " + ClusterFile.shown(configuration.groups().stream().map(GroupDefinition::name).toList().toString(), 400)));
+        return configuration
+                .group(group)
+                .orElseThrow(() -> ConfigRefused.usage(
+                        "there is no group '" + group + "'",
+                        "one of "
+                                + ClusterFile.shown(
+                                        configuration.groups().stream()
+                                                .map(GroupDefinition::name)
+                                                .toList()
+                                                .toString(),
+                                        400)));
     }
 
     /** Null if the member has nothing of the group yet. */

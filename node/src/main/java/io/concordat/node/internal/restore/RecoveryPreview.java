@@ -1,13 +1,15 @@
 package io.concordat.node.internal.restore;
 
-import java.util.ArrayList;
 import io.concordat.batch.Bundle;
 import io.concordat.change.GroupDefinition;
-import java.io.IOException;
-import java.util.List;
-import io.concordat.engine.internal.restore.LogSurvey;
-import java.util.Map;
 import io.concordat.engine.internal.log.StoredLog;
+import io.concordat.engine.internal.restore.LogSurvey;
+import io.concordat.engine.internal.snapshot.Manifest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
 /** Tells an operator what a recovery to earlier indexes would drop. It executes nothing. */
 public final class RecoveryPreview {
     private RecoveryPreview() {}
@@ -19,26 +21,37 @@ public final class RecoveryPreview {
             describe(logs, MemberLogs.named(logs.configuration(), each.getKey()), each.getValue(), lines);
         }
         if (!until.isEmpty()) {
-            lines.add("Other groups keep their later commands. The present keys, revocations, settings and versions stay, and fences do not repeat.");
+            lines.add(
+                    "Other groups keep their later commands. The present keys, revocations, settings and versions stay, and fences do not repeat.");
         }
-        lines.add("All members must be stopped. This one becomes the only member of a new cluster, under Raft. Its old files are kept.");
+        lines.add(
+                "All members must be stopped. This one becomes the only member of a new cluster, under Raft. Its old files are kept.");
         return lines;
     }
 
-    private static void describe(MemberLogs logs, GroupDefinition group, long index, List<String> lines) throws IOException {
+    private static void describe(MemberLogs logs, GroupDefinition group, long index, List<String> lines)
+            throws IOException {
         StoredLog log = logs.require(group);
         LogSurvey survey = logs.survey(log);
         long[] commands = {0};
         log.each(entry -> {
             if (survey.add(entry) && entry.index() > index) {
-                commands[0] += entry.batch().bundles().stream().mapToLong(Bundle::count).sum();
+                commands[0] += entry.batch().bundles().stream()
+                        .mapToLong(Bundle::count)
+                        .sum();
             }
         });
         survey.requireReach(index);
-        lines.add("Group " + group.name() + " continues from index " + index + ". Its log ends at " + survey.last() + ", and "
-                + (commands[0] == 1 ? "1 command" : commands[0] + " commands") + " will be dropped.");
+        lines.add("Group " + group.name() + " continues from index " + index + ". Its log ends at " + survey.last()
+                + ", and " + (commands[0] == 1 ? "1 command" : commands[0] + " commands") + " will be dropped.");
         if (survey.committed() < index) {
-            lines.add("Its entries " + (survey.committed() + 1) + " to " + index + " may be uncommitted, and will take effect.");
+            lines.add("Its entries " + (survey.committed() + 1) + " to " + index
+                    + " may be uncommitted, and will take effect.");
+        }
+        long stored = survey.states().upTo(index).map(Manifest::index).orElse(0L);
+        if (stored < index && group.services().isEmpty()) {
+            lines.add("Its entries " + (stored + 1) + " to " + index
+                    + " are executed again. Changed code may give them other results.");
         }
         if (group.services().contains("etcd")) {
             lines.add("The users, passwords and roles of etcd are data of this group, so they go back too.");

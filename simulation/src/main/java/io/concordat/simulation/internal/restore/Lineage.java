@@ -1,7 +1,5 @@
 package io.concordat.simulation.internal.restore;
 
-import io.concordat.error.ErrorCode;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
@@ -15,8 +13,10 @@ import io.concordat.client.ClientGroup;
 import io.concordat.client.ClusterChanges;
 import io.concordat.client.ClusterClient;
 import io.concordat.config.Settings;
+import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.restore.ReplayedNode;
 import io.concordat.engine.internal.restore.SavedStates;
+import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.services.ServiceCatalog.CounterProvider;
 import io.concordat.services.ServiceCatalog.LockProvider;
@@ -253,7 +253,8 @@ public final class Lineage {
             Configuration known = survivor.known.configuration();
             if (regrets) {
                 try {
-                    ReplayedNode earlier = new ReplayedNode(disk, cluster.origin(), known, survivor.code, Map.of(group, index));
+                    ReplayedNode earlier =
+                            new ReplayedNode(disk, cluster.origin(), known, survivor.code, Map.of(group, index));
                     counts.put(group, before);
                     note("recoveries-until");
                     return earlier;

@@ -33,7 +33,12 @@ class LineageTest {
         }
         assertThat(steps)
                 .containsExactlyInAnyOrder(
-                        "backups", "restores", "recoveries", "recoveries-until", "locks-added-after-restore", "shortened-sessions");
+                        "backups",
+                        "restores",
+                        "recoveries",
+                        "recoveries-until",
+                        "locks-added-after-restore",
+                        "shortened-sessions");
     }
 
     @Test
