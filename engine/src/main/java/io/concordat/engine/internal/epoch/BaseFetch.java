@@ -46,6 +46,7 @@ public final class BaseFetch {
     private long turnNanos = FIRST_TURN_NANOS;
     private long startedAt;
     private long askedAt;
+    private @Nullable String lastFailure;
 
     /** {@code done} gets the snapshot when it is verified and durable. */
     public BaseFetch(
@@ -127,6 +128,7 @@ public final class BaseFetch {
                     "the transfer of the snapshot at index {} has failed, and begins again: {}",
                     failed.id().index(),
                     failed.reason());
+            lastFailure = failed.reason();
             offers.clear();
             fetch = null;
             doubted = null;
@@ -147,8 +149,9 @@ public final class BaseFetch {
 
     /** For operators. */
     public String progress() {
-        return fetch == null
+        String step = fetch == null
                 ? "it waits for offers of the snapshot at " + boundary.index()
                 : "it has fetched " + fetch.progress();
+        return lastFailure == null ? step : step + "; the last transfer has failed: " + lastFailure;
     }
 }

@@ -74,7 +74,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
             store.requireCheckpoint(manifest);
             return true;
         } catch (DamagedSnapshotException e) {
-            SnapshotStart.LOG.error("a snapshot is damaged and not used: {}", e.getMessage());
+            SnapshotStart.LOG.error("a snapshot cannot be used: {}", e.getMessage());
             store.condemn(manifest);
             return false;
         }
@@ -94,7 +94,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
             return load(store, saved);
         } catch (DamagedSnapshotException e) {
             SnapshotStart.LOG.error(
-                    "the saved state is damaged, so the log is executed again and compared with its hash: {}",
+                    "the saved state cannot be used, so the log is executed again and compared with its hash: {}",
                     e.getMessage());
             return null;
         }
@@ -216,7 +216,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
                             loaded = LoadedSnapshot.load(store, manifest);
                         } catch (DamagedSnapshotException e) {
                             reason = String.valueOf(e.getMessage());
-                            LOG.error("a snapshot is damaged and not used: {}", reason);
+                            LOG.error("a snapshot cannot be used: {}", reason);
                             damaged.add(manifest);
                         }
                     }
@@ -240,7 +240,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
                         null);
             }
             if (loaded == null) {
-                LOG.warn("no snapshot is intact, the log is executed from its first entry");
+                LOG.warn("no snapshot can be used, so the log is executed from its first entry");
             }
             return loaded;
         }

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ public final class FormingNode implements Node, StartingNode {
     private final CompletableFuture<HostedNode> running = new CompletableFuture<>();
     private final OwnedThreads threads = new OwnedThreads();
     private volatile @Nullable StartRefused failure;
+    private volatile @Nullable HostedNode started;
 
     private FormingNode(FormingProgress progress, Duration timeout) {
         this.progress = progress;
@@ -82,6 +84,7 @@ public final class FormingNode implements Node, StartingNode {
 
     /** The other founders start after the first one. That time must not count against the program's first command. */
     private HostedNode withQuorum(HostedNode node) {
+        started = node;
         long deadline = System.nanoTime() + OTHERS_START.toNanos();
         while (!node.ready() && !node.host.failed() && !progress.isStopped() && deadline - System.nanoTime() > 0) {
             progress.pause(Duration.ofMillis(20));
@@ -153,10 +156,14 @@ public final class FormingNode implements Node, StartingNode {
         } else if (why != null) {
             return List.of(new Condition("main", Condition.FAILED, String.valueOf(why.getMessage())));
         }
-        return List.of(
-                progress.isStopped()
-                        ? new Condition("main", Condition.CLOSED, "the node is closed")
-                        : new Condition("main", Condition.FORMING, progress.toString()));
+        if (progress.isStopped()) {
+            return List.of(new Condition("main", Condition.CLOSED, "the node is closed"));
+        }
+        HostedNode node = started;
+        return Stream.concat(
+                        Stream.of(new Condition("main", Condition.FORMING, progress.toString())),
+                        node == null ? Stream.empty() : node.conditions().stream())
+                .toList();
     }
 
     @Override
