@@ -4,10 +4,12 @@ import io.concordat.Concordat;
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.DurableStore;
+import io.concordat.api.KeyRange;
 import io.concordat.api.Node;
 import io.concordat.api.Query;
 import io.concordat.api.TypedGroup;
 import io.concordat.api.TypedStateMachine;
+import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.node.RocksDbStore;
 import io.concordat.records.RecordCodec;
@@ -63,6 +65,10 @@ public final class WordCounts extends TypedStateMachine<WordCounts.Word, Long> {
                 TypedGroup<Word, Long> words = node.group("words", CODEC);
                 System.out.println("start " + start + ": "
                         + words.submit(new Word("hello")).get());
+                // An open view keeps replaced data on the disk.
+                try (View view = store.state().freeze()) {
+                    System.out.println("different words: " + view.count(KeyRange.all()));
+                }
             }
         }
     }

@@ -69,6 +69,8 @@ public interface DurableStore {
      * The group was removed, and the engine has emptied the working state and deleted all checkpoints. This is the last
      * call for that group, so the store may close itself and delete its files. It is repeated if the node stops before
      * the removal is complete. A new group with the same name starts after it.
+     *
+     * <p>It is also called for the empty store of a group of a type that was proposed, but not created.
      */
     default void removed() throws IOException {}
 

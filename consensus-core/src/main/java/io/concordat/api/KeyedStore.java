@@ -17,7 +17,10 @@ public interface KeyedStore extends DurableStore {
      *   <li>{@code open} may read it, but not write it.
      *   <li>{@link View#count} reads the entries that it counts.
      *   <li>A {@linkplain KeyedState#freeze frozen view} throws {@link java.io.UncheckedIOException} once the store is
-     *       closed, or a snapshot has replaced its state. It keeps old data on the disk until it is garbage collected.
+     *       closed, or a snapshot has replaced its state. It keeps old data on the disk, so {@linkplain View#close
+     *       close} it.
+     *   <li>Any thread may call {@code freeze}. Outside the machine's calls, it gives the state after the last complete
+     *       batch.
      * </ul>
      */
     KeyedState state();

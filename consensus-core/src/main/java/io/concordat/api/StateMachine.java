@@ -181,6 +181,8 @@ public interface StateMachine {
      * return within microseconds and change nothing that a command depends on. An exception is logged.
      *
      * <p>It is not called while the member reports {@link Condition#REPAIRING}. The last view may then be wrong.
+     *
+     * <p>A view of a {@link KeyedStore} must be {@linkplain View#close closed}, so let each reader freeze its own.
      */
     default void settled(long index, long clusterNanos) {}
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Reads keyed state. From engine revision 3 on, finding the beginning of a range and counting it cost about as much as
  * {@link #get}. Before, a count and a reversed range read all keys between the bounds.
  */
-public interface View {
+public interface View extends AutoCloseable {
     @Nullable
     Bytes get(Bytes key);
 
@@ -62,6 +62,14 @@ public interface View {
         scan(range.isReversed() ? range.reversed() : range, (key, value) -> ++count[0] > 0);
         return count[0];
     }
+
+    /**
+     * Releases a frozen view of a {@link KeyedStore}, so that the store can free the data that only this view shows.
+     * Reads that have begun finish, and later ones throw {@link IllegalStateException}. It may be repeated, on any
+     * thread. It has no effect on a view of the heap, or on a {@link KeyedState} itself.
+     */
+    @Override
+    default void close() {}
 
     interface Visitor {
         /** Returns whether to continue. */

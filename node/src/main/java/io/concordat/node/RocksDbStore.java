@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ public final class RocksDbStore implements KeyedStore, Closeable {
     private final @Nullable Runnable erased;
 
     /**
-     * Opens or creates a store, on a file system with hard links. Its state is empty until a node starts on it.
+     * Opens or creates a store. Its state is empty until a node starts on it.
      *
      * @throws IOException if the directory is in use, or holds other files
      */
@@ -45,6 +46,22 @@ public final class RocksDbStore implements KeyedStore, Closeable {
     @Override
     public KeyedState state() {
         return directory.state();
+    }
+
+    /**
+     * Rewrites this member's store without the values that it has deleted or replaced so far, for data that must not
+     * stay on a disk. Older checkpoints keep them until two more snapshots are written. The store frees space without
+     * this call too, but promises nothing for a single value.
+     *
+     * <p>It blocks for a time in proportion to the size of the store, while commands continue. So call it on a thread
+     * of the program, never in the machine.
+     *
+     * @param waitForViews how long to wait until the views that still show such values are closed
+     * @throws IOException if such a view stays open, the disk has no room for a copy of the store, or the store is
+     *     closed or gets another state meanwhile. Nothing is lost, and the call can be repeated
+     */
+    public void purge(Duration waitForViews) throws IOException {
+        directory.purge(waitForViews);
     }
 
     @Override

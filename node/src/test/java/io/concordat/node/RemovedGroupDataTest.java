@@ -248,4 +248,44 @@ class RemovedGroupDataTest {
             assertThat(cluster.failures).isEmpty();
         }
     }
+
+    @Test
+    void aRefusedCreationReleasesTheStoresThatItHasOpenedButNotOneWithData() throws Exception {
+        StoredTally.Store foreign = new StoredTally.Store(() -> stores.remove("n1/c"));
+        foreign.save("of-another-cluster");
+        stores.put("n1/c", foreign);
+        try (TestCluster cluster = TestCluster.raft(1)
+                .set("client.timeout", "60s")
+                .hostType("tenant", tenantsOf("n1"))
+                .start()) {
+            List<String> names = List.of("a", "b", "c", "d");
+            assertThatThrownBy(() -> cluster.createGroups("tenant", names)).hasMessageContaining("move it aside");
+            assertThat(stores).containsOnlyKeys("n1/c");
+            assertThat(foreign.saved).hasSize(1);
+            stores.clear();
+            cluster.createGroups("tenant", names);
+            assertThat(count(cluster.group("a"))).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aMemberThatJoinsWithALeftoverStoreSaysSoInItsConditions() throws Exception {
+        Map<Integer, StoredTally.Store> ofMember =
+                new ConcurrentHashMap<>(Map.of(1, new StoredTally.Store(() -> {}), 2, new StoredTally.Store(() -> {})));
+        ofMember.get(2).save("leftover");
+        try (TestCluster cluster = TestCluster.raft(1)
+                .set("client.timeout", "60s")
+                .hostPerMember("tally", member -> () -> new StoredTally(() -> ofMember.get(member)))
+                .start()) {
+            count(cluster.group("tally"));
+            int added = cluster.addLearner();
+            eventually(
+                    "it names the store",
+                    () -> cluster.node(added).conditions().toString().contains("the durable store belongs to"));
+            cluster.stop(added);
+            ofMember.put(added, new StoredTally.Store(() -> {}));
+            cluster.start(added);
+            eventually("it has the state", () -> !ofMember.get(added).value.isEmpty());
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package io.concordat.storage;
 
+import io.concordat.storage.internal.store.RocksVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,7 +161,7 @@ final class RocksCleaner implements AutoCloseable {
 
     private void copyLiveBlobs(boolean copy) throws RocksDBException {
         compaction.setBottommostLevelCompaction(
-                copy ? BottommostLevelCompaction.kForceOptimized : BottommostLevelCompaction.kIfHaveCompactionFilter);
+                copy ? RocksVersions.rewritingLastLevel() : BottommostLevelCompaction.kIfHaveCompactionFilter);
         db.setOptions(MutableColumnFamilyOptions.builder()
                 .setEnableBlobGarbageCollection(copy)
                 .setBlobGarbageCollectionAgeCutoff(1)

@@ -3,6 +3,7 @@ package io.concordat.runtime.internal;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +21,11 @@ public final class DescriptorBudget {
     private static final int PARTS_OF_ALL_CLIENTS = 20;
     /** A group must be able to form even under a very low limit. */
     private static final int LEAST_FOR_PEERS = 64;
+    /** A new store has no tables yet, and a transfer opens a second database. */
+    private static final int SPARE_FOR_A_STORE = 8;
+
+    private static final int SPARE_BESIDE_STORES = 256;
+
     /** Counting takes time in proportion to the open descriptors. */
     private static final long RECOUNT_NANOS = 5_000_000_000L;
 
@@ -88,6 +94,16 @@ public final class DescriptorBudget {
     /** How many clients the native port may admit. The rest of its capacity is for handshakes and administrators. */
     public int forAdmittedClients() {
         return (int) (capacity(Port.CLIENT) * 5L / 8);
+    }
+
+    /** Why so many durable stores, which are open already, leave too few descriptors; null if they leave enough. */
+    public @Nullable String validateStores(int stores) {
+        long left = free.getAsLong();
+        long needed = SPARE_BESIDE_STORES + (long) SPARE_FOR_A_STORE * stores;
+        return left >= needed
+                ? null
+                : "its durable store would leave the process " + left + " file descriptors, and " + needed
+                        + " must stay free for the log, the connections and the growth of the stores";
     }
 
     /** Counts an accepted connection, or returns false if it must be closed at once. */

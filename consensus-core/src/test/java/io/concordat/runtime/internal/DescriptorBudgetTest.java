@@ -63,4 +63,11 @@ class DescriptorBudgetTest {
         assertThat(budget.forAnonymous(Port.PEER, 768)).isEqualTo(768);
         assertThat(budget.forAdmittedClients()).isGreaterThan(1_000_000);
     }
+
+    @Test
+    void eachStoreKeepsDescriptorsFreeForItsGrowth() {
+        free = 2_000;
+        assertThat(budget.validateStores(200)).isNull();
+        assertThat(budget.validateStores(250)).contains("2000 file descriptors, and 2256 must stay free");
+    }
 }

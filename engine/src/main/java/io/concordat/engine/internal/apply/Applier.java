@@ -253,6 +253,13 @@ public final class Applier {
     private void refresh() {
         SortedMap<String, Long> before = metrics;
         metrics = machine().metrics();
+        context.parts()
+                .counters
+                .views
+                .sample(
+                        context.group().name(),
+                        machine().keyedStore(),
+                        context.parts().node.now());
         room.refresh(machine().useOfGroup(), machine().useOfFullestClients(), metrics);
         boolean idle = !standing.quarantined()
                 && samples.tick(applied)

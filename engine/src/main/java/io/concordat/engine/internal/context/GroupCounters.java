@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.context;
 
 import io.concordat.engine.internal.execution.FailureTally;
+import io.concordat.engine.internal.store.ViewWatch;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 
@@ -15,6 +16,8 @@ public final class GroupCounters {
     public final LongAdder applyNanos = new LongAdder();
 
     public final FailureTally failures = new FailureTally();
+    public final ViewWatch views = new ViewWatch();
+
     public final LongAdder busy = new LongAdder();
     public final LongAdder expired = new LongAdder();
     public final LongAdder requests = new LongAdder();

@@ -88,6 +88,9 @@ public interface EpochHost {
     /** The checks of a start that {@link #setup} leaves out, such as the heap. Called before this node signs READY. */
     default void check(Configuration next) throws StartRefused {}
 
+    /** Refuses a proposed group whose durable store, which has just been opened, is one too many for the process. */
+    default void checkNewStore(String group) throws StartRefused {}
+
     /** The report of a node whose groups use so much. It names the heap that {@link #check} applies. */
     default MemoryReport memory(SortedMap<Integer, GroupUse> groups) {
         return new MemoryReport(MemoryReport.UNCHECKED, 0, groups);

@@ -24,6 +24,7 @@ import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.engine.internal.store.StoreState;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.Invariant;
 import java.io.InputStream;
@@ -569,6 +570,10 @@ public final class GroupMachine {
         FrozenGroup frozen = freeze();
         user.saveStore();
         return frozen;
+    }
+
+    public @Nullable StoreState keyedStore() {
+        return user.keyedStore();
     }
 
     public boolean hasDurableStore() {

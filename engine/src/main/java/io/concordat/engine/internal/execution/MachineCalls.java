@@ -197,6 +197,12 @@ public final class MachineCalls {
         }
     }
 
+    /** Whether the current thread makes the running call, or, with {@code orHelps}, seems to be awaited by it. */
+    boolean isInCall(boolean orHelps) {
+        Call call = running;
+        return call != null && (call.thread().equals(Thread.currentThread()) || (orHelps && waitsForThisThread(call)));
+    }
+
     /** Throws unless the current thread works for a call that may write. */
     void checkWrite(String what) {
         Call call = running;

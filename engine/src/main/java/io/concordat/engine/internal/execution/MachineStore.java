@@ -25,9 +25,8 @@ final class MachineStore {
         this.keeper = source.keeper();
         this.keyed = calls.reading("KeyedStore.state", () -> Optional.ofNullable(StoreState.of(store)))
                 .orElse(null);
-        this.last = summary();
+        this.last = commit();
         if (keyed != null) {
-            keyed.commit();
             keyed.checkWritesWith(() -> calls.checkWrite("the durable store was written"));
             calls.watch(keyed);
         }
@@ -69,11 +68,8 @@ final class MachineStore {
 
     /** A batch was executed. */
     void record(KeyedState state) {
-        last = summary();
+        last = commit();
         StoreRecord.write(state, last);
-        if (keyed != null) {
-            keyed.commit();
-        }
     }
 
     void save(long index) {
@@ -84,8 +80,14 @@ final class MachineStore {
         });
     }
 
-    private Summary summary() {
-        return calls.reading("DurableStore.summary", store::summary);
+    /** The commit comes first, or the store would keep the earlier state for readers while it writes its buffer. */
+    private Summary commit() {
+        return calls.reading("DurableStore.summary", () -> {
+            if (keyed != null) {
+                keyed.commit();
+            }
+            return store.summary();
+        });
     }
 
     private void requireUnchanged() throws IOException {

@@ -57,7 +57,11 @@ public final class UserMachine {
         calls.follow(moment.revision(), moment::index);
         StateMachine first = source.create();
         this.store = MachineStore.open(source, first, moment.index(), state);
-        StoreState keyed = store == null ? null : store.keyed();
+        StoreState keyed = keyedStore();
+        if (keyed != null) {
+            boolean orHelps = OldEpochRules.helpersFreezeUnfinishedWrites(moment.revision());
+            keyed.detectCallsWith(() -> source.calls().isInCall(orHelps));
+        }
         this.opener = new MachineOpener(source, state, keyed);
         this.rollback = new Rollback(state, OldEpochRules.undoesNoStore(moment.revision()) ? null : keyed);
         this.machine = opener.open(first, moment.index() == 0 || source.newRules());
@@ -138,6 +142,11 @@ public final class UserMachine {
         }
     }
 
+    @Nullable
+    StoreState keyedStore() {
+        return store == null ? null : store.keyed();
+    }
+
     boolean hasDurableStore() {
         return store != null;
     }
@@ -203,7 +212,7 @@ public final class UserMachine {
 
     /** As {@link StateMachine#isFast}; false when the machine throws. A guard for each would cost more than it asks. */
     boolean areFast(List<Bytes> requests) {
-        if (store != null && store.keyed() != null) {
+        if (keyedStore() != null) {
             // A read or a stalled write would hold up a thread of the network.
             return false;
         }

@@ -11,6 +11,7 @@ import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.StoreKeeper;
 import io.concordat.engine.internal.execution.Thrown;
@@ -21,20 +22,30 @@ import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.engine.internal.store.StoreState;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOError;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.slf4j.Logger;
 
 /**
  * Makes the calls with which the machines of a proposed configuration would begin, on states that are thrown away.
  * After the handover, an exception in one of them would stop every member, with all its groups.
  */
 final class MachineTrial {
+    private static final Logger LOG = Logs.of(MachineTrial.class);
+
+    /** A member is not told when another one refuses the change, or when the administrator gives it up. */
+    private static final long STORES_KEPT_NANOS = 60_000_000_000L;
+
     private final HostedGroups groups;
     private final Configuration present;
     private final Configuration next;
@@ -42,6 +53,11 @@ final class MachineTrial {
 
     /** Confined to the loop on which new groups are tried. */
     private final Set<String> typesTriedOnAStore = new TreeSet<>();
+
+    /** The new groups of a type whose stores were opened. The store of a single group cannot be opened again. */
+    private final Queue<GroupDefinition> withOpenStore = new ConcurrentLinkedQueue<>();
+
+    private volatile boolean refused;
 
     /** {@code setup} is that of {@code next}. */
     MachineTrial(HostedGroups groups, Configuration present, Configuration next, HostSetup setup) {
@@ -75,7 +91,51 @@ final class MachineTrial {
 
     /** Fails with {@link StartRefused}. */
     CompletableFuture<Void> run() {
-        return CompletableFuture.allOf(groupsToTry().stream().map(this::run).toArray(CompletableFuture[]::new));
+        CompletableFuture<Void> tried =
+                CompletableFuture.allOf(groupsToTry().stream().map(this::run).toArray(CompletableFuture[]::new));
+        return tried.handle((done, failure) -> failure == null).thenCompose(passed -> {
+            if (withOpenStore.isEmpty()) {
+                return tried;
+            }
+            Loop loop = Objects.requireNonNull(groups.get(0)).parts.loop("trial");
+            if (passed) {
+                loop.execute(() -> loop.schedule(STORES_KEPT_NANOS, this::releaseUnusedStores));
+                return tried;
+            }
+            return tried.whenCompleteAsync((done, failure) -> releaseUnusedStores(), loop);
+        });
+    }
+
+    /** A group that is created after all opens its store again. */
+    private void releaseUnusedStores() {
+        for (GroupDefinition group : withOpenStore) {
+            Runnable giveBack = groups.removed.lendStore(group.name());
+            try {
+                DurableStore store = wasCreated(group)
+                        ? null
+                        : machines(group, StoreKeeper.NONE).store();
+                if (store != null) {
+                    trialCheckpoints().discard(store);
+                }
+            } catch (IOException | MachineFailure e) {
+                LOG.warn(
+                        "Group {} was not created, but its durable store stays open: {}", group.name(), e.getMessage());
+            } finally {
+                giveBack.run();
+            }
+        }
+    }
+
+    /** Whether this or another change has given the store to a group, whose removal releases it. */
+    private boolean wasCreated(GroupDefinition group) {
+        Configuration now = groups.configuration();
+        return now.group(group.name()).isPresent()
+                || now.hasRemoved(group.id())
+                || !groups.removed.erased(group.name()).isDone();
+    }
+
+    private StoreCheckpoints trialCheckpoints() {
+        return new StoreCheckpoints(setup.cluster(), StoreCheckpoints.TRIAL, setup.self(), present::hasRemoved);
     }
 
     private CompletableFuture<Void> run(GroupDefinition group) {
@@ -98,10 +158,10 @@ final class MachineTrial {
                 // On the loop that hashes, a long trial would hold up the checkpoints of PBFT.
                 replica.context.parts().loop("trial").execute(() -> {
                     try {
-                        if (before == null) {
-                            tryNew(group);
-                        } else {
+                        if (before != null) {
                             tryOnState(group, !group.equals(before), replica, frozen);
+                        } else if (!refused) {
+                            tryNew(group);
                         }
                         tried.complete(null);
                     } catch (StartRefused e) {
@@ -110,6 +170,9 @@ final class MachineTrial {
                         String what = before == null ? " cannot begin: " : " cannot continue on its state: ";
                         tried.completeExceptionally(
                                 new StartRefused(ErrorCode.USAGE, "group " + group.name() + what + Thrown.describe(e)));
+                    }
+                    if (tried.isCompletedExceptionally()) {
+                        refused = true;
                     }
                 });
             }
@@ -128,14 +191,19 @@ final class MachineTrial {
             if (groups.configuration().epoch() != present.epoch()) {
                 throw overtaken();
             }
-            StoreCheckpoints checkpoints =
-                    new StoreCheckpoints(setup.cluster(), StoreCheckpoints.TRIAL, setup.self(), present::hasRemoved);
+            StoreCheckpoints checkpoints = trialCheckpoints();
             MachineSource machines = machines(group, checkpoints);
             DurableStore store = group.services().isEmpty() ? machines.store() : null;
-            checkpoints.requireContinuation(store);
             if (store == null) {
                 begin(group, machines);
-            } else if (!machines.isOneObject() && isFirstOfItsType(group)) {
+                return;
+            }
+            if (next.typeOf(group).isPresent()) {
+                withOpenStore.add(group);
+            }
+            checkpoints.requireContinuation(store);
+            groups.node().epochs().checkNewStore(group.name());
+            if (!machines.isOneObject() && isFirstOfItsType(group)) {
                 try {
                     begin(group, machines);
                 } finally {

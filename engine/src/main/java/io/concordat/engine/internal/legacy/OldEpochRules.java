@@ -44,6 +44,11 @@ public enum OldEpochRules implements FourthRevisionRules {
         return revision < 7;
     }
 
+    /** Whether a thread that a command seems to wait for gets that command's writes when it freezes a keyed store. */
+    public static boolean helpersFreezeUnfinishedWrites(int revision) {
+        return revision < 8;
+    }
+
     /** Members that know only revision 3 can enter an epoch with its base, but with no later snapshot. */
     public static boolean needsBase(int revision) {
         return revision < 4;

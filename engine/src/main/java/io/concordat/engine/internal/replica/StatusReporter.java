@@ -192,6 +192,8 @@ final class StatusReporter {
                 .setFailedCalls(counters.failures.failedCalls())
                 .setLastFailedCall(counters.failures.lastFailure())
                 .setTimersOverdueMillis(applier.timersOverdueMillis())
+                .setStoreViews(counters.views.use().open())
+                .setStoreViewAgeMillis(counters.views.use().oldestNanos() / 1_000_000)
                 .setDifferedAt(context.parts().standing.differsAt())
                 .setStateBytes(applier.room.ofGroup().bytes())
                 .setStateLimitBytes(applier.room.ofGroup().limit().bytes())

@@ -84,7 +84,7 @@ public final class StoredStates {
                 return LoadedSnapshot.load(store, manifest);
             } catch (DamagedSnapshotException e) {
                 damage = String.valueOf(e.getMessage());
-                Logs.of(StoredStates.class).error("a stored state is damaged and not used: {}", damage);
+                Logs.of(StoredStates.class).error("a stored state cannot be used: {}", damage);
             }
         }
         if (boundary.index() > 0) {

@@ -36,6 +36,11 @@ public class ScopedView implements View {
         return whole.count(range.under(scope));
     }
 
+    @Override
+    public void close() {
+        whole.close();
+    }
+
     private Visitor unscoped(Visitor visitor) {
         return (key, value) -> visitor.visit(key.slice(scope.length(), key.length() - scope.length()), value);
     }

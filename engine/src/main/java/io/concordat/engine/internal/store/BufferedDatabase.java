@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.store;
 
+import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -22,9 +23,14 @@ final class BufferedDatabase {
     private final StoreDatabase database;
     private final StoreTotals totals;
     private final UndoJournal journal;
+    private final OpenViews views = new OpenViews();
     private Map<Bytes, Values> buffer = new LinkedHashMap<>();
     private long bytes;
     private boolean written;
+    private long version;
+
+    /** The state at the last commit, while the database holds later writes. */
+    private @Nullable SharedSnapshot committed;
 
     /** Of one key; null where it is absent. */
     private static final class Values {
@@ -107,11 +113,35 @@ final class BufferedDatabase {
             journal.clear();
             return true;
         });
+        flush();
+        if (committed != null) {
+            committed.release();
+            committed = null;
+        }
     }
 
-    PagedView snapshot() {
+    /** The present state, for a caller that closes it exactly once. */
+    View forScan() {
         flush();
-        return new PagedView(latch.reading(database::snapshot), latch);
+        SharedSnapshot present = snapshot();
+        return new PagedView(present, latch, view -> present::release);
+    }
+
+    View freezePresent() {
+        flush();
+        return views.open(snapshot(), latch);
+    }
+
+    View freezeCommitted() {
+        return views.open(committed != null && committed.retain() ? committed : snapshot(), latch);
+    }
+
+    private SharedSnapshot snapshot() {
+        return new SharedSnapshot(latch.reading(database::snapshot), version);
+    }
+
+    ViewUse sampleViews(long nowNanos) {
+        return views.sample(version, nowNanos);
     }
 
     StoreTotals totals() {
@@ -128,20 +158,35 @@ final class BufferedDatabase {
     private void flush() {
         if (written) {
             latch.changing(() -> {
-                Map<Bytes, @Nullable Bytes> changes = new LinkedHashMap<>(2 * buffer.size());
-                buffer.forEach((key, values) -> {
-                    if (!Objects.equals(values.stored, values.present)) {
-                        totals.change(key, values.stored, values.present);
-                        changes.put(key, values.present);
-                    }
-                });
-                database.write(changes);
+                if (committed == null && journal.size() > 0) {
+                    committed = snapshot();
+                }
+                writeChanges();
                 return true;
             });
         }
         buffer = new LinkedHashMap<>();
         bytes = 0;
         written = false;
+    }
+
+    private void writeChanges() throws IOException {
+        Map<Bytes, @Nullable Bytes> changes = new LinkedHashMap<>(2 * buffer.size());
+        long obsolete = 0;
+        for (Map.Entry<Bytes, Values> entry : buffer.entrySet()) {
+            Bytes key = entry.getKey();
+            Values values = entry.getValue();
+            if (!Objects.equals(values.stored, values.present)) {
+                totals.change(key, values.stored, values.present);
+                changes.put(key, values.present);
+                obsolete += values.stored == null ? 0 : StoreContent.length(key, values.stored);
+            }
+        }
+        if (!changes.isEmpty()) {
+            version++;
+            database.write(changes);
+            database.reclaim(obsolete, totals.bytes());
+        }
     }
 
     void close(String reason) {

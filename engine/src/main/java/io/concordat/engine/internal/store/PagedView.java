@@ -8,38 +8,46 @@ import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A snapshot of a store. Scans read pages, so no lock or iterator is held while a visitor runs. Thread-safe. */
-final class PagedView implements View, AutoCloseable {
+final class PagedView implements View {
     /** Pages begin small, because many visitors stop early. */
     private static final int FIRST_PAGE = 8;
 
-    private final EntrySource source;
+    private final SharedSnapshot snapshot;
     private final FailureLatch latch;
+    private final Cleaner.Cleanable release;
+    private volatile boolean closed;
 
-    /** Starts its thread only in a program that freezes a store. */
-    private static final class Unreachable {
-        static final Cleaner CLEANER = Cleaner.create();
-    }
-
-    PagedView(EntrySource source, FailureLatch latch) {
-        this.source = source;
+    /** {@code releaseOf} gives the action that ends this view's use of the snapshot. */
+    PagedView(SharedSnapshot snapshot, FailureLatch latch, Function<View, Cleaner.Cleanable> releaseOf) {
+        this.snapshot = snapshot;
         this.latch = latch;
+        this.release = releaseOf.apply(this);
     }
 
-    /** For a view that a program keeps: {@link View} has no method to close it. */
-    View closedWhenUnreachable() {
-        Unreachable.CLEANER.register(this, source::close);
-        return this;
+    /** A refusal is the reader's mistake. It must not reach the latch, which would stop the member. */
+    private void beginRead() {
+        try {
+            if (closed || !snapshot.retain()) {
+                throw new IllegalStateException(
+                        "this view of the store is closed: let each reader freeze and close a view of its own");
+            }
+        } finally {
+            Reference.reachabilityFence(this);
+        }
     }
 
     @Override
     public @Nullable Bytes get(Bytes key) {
+        beginRead();
         try {
-            return latch.reading(() -> Optional.ofNullable(source.get(key))).orElse(null);
+            return latch.reading(() -> Optional.ofNullable(snapshot.entries.get(key)))
+                    .orElse(null);
         } finally {
-            Reference.reachabilityFence(this);
+            snapshot.release();
         }
     }
 
@@ -48,11 +56,7 @@ final class PagedView implements View, AutoCloseable {
         if (end != null && end.compareTo(range.start()) <= 0) {
             return List.of();
         }
-        try {
-            return latch.reading(() -> source.page(range));
-        } finally {
-            Reference.reachabilityFence(this);
-        }
+        return latch.reading(() -> snapshot.entries.page(range));
     }
 
     @Override
@@ -62,6 +66,15 @@ final class PagedView implements View, AutoCloseable {
 
     @Override
     public void scan(KeyRange range, Visitor visitor) {
+        beginRead();
+        try {
+            visitPages(range, visitor);
+        } finally {
+            snapshot.release();
+        }
+    }
+
+    private void visitPages(KeyRange range, Visitor visitor) {
         KeyRange rest = range;
         long wanted = FIRST_PAGE;
         while (rest.limit() > 0) {
@@ -82,6 +95,7 @@ final class PagedView implements View, AutoCloseable {
 
     @Override
     public void close() {
-        source.close();
+        closed = true;
+        release.clean();
     }
 }

@@ -10,6 +10,9 @@ public interface StoreDatabase extends EntrySource {
     /** A null value removes its key. */
     void write(Map<Bytes, @Nullable Bytes> changes) throws IOException;
 
+    /** The last write has removed or replaced entries of {@code obsoleteBytes}, and left {@code liveBytes} in all. */
+    default void reclaim(long obsoleteBytes, long liveBytes) throws IOException {}
+
     /** The present entries, which later writes do not change. */
     EntrySource snapshot() throws IOException;
 

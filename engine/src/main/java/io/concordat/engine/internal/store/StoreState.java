@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,8 @@ public final class StoreState implements KeyedState {
     private volatile BufferedDatabase database;
 
     private volatile Runnable writeCheck = this::refuseWithoutNode;
+    private volatile BooleanSupplier inCall = () -> false;
+    private @Nullable Thread lastWriter;
     private boolean reverted;
 
     private record Opening(KeyedState watched, SortedSet<Bytes> scopes) {}
@@ -68,6 +71,11 @@ public final class StoreState implements KeyedState {
     /** {@code check} runs before each write, and throws to refuse it. */
     public void checkWritesWith(Runnable check) {
         writeCheck = check;
+    }
+
+    /** {@code check} tells whether the current thread works for a call of the machine. */
+    public void detectCallsWith(BooleanSupplier check) {
+        inCall = check;
     }
 
     /**
@@ -126,6 +134,7 @@ public final class StoreState implements KeyedState {
         }
         writeCheck.run();
         synchronized (this) {
+            lastWriter = Thread.currentThread();
             return database.set(key, value);
         }
     }
@@ -137,18 +146,29 @@ public final class StoreState implements KeyedState {
 
     @Override
     public void scan(KeyRange range, Visitor visitor) {
-        try (PagedView view = snapshot()) {
+        try (View view = forScan()) {
             view.scan(range, visitor);
         }
     }
 
-    @Override
-    public View freeze() {
-        return snapshot().closedWhenUnreachable();
+    private synchronized View forScan() {
+        return database.forScan();
     }
 
-    private synchronized PagedView snapshot() {
-        return database.snapshot();
+    /** A command sees its own writes, also on a thread to which it has handed them. Readers see whole batches. */
+    @Override
+    public View freeze() {
+        boolean ofMachine = inCall.getAsBoolean();
+        synchronized (this) {
+            return ofMachine || Thread.currentThread().equals(lastWriter)
+                    ? database.freezePresent()
+                    : database.freezeCommitted();
+        }
+    }
+
+    /** Call it regularly: the ages of views are only as exact as its interval. */
+    public synchronized ViewUse sampleViews(long nowNanos) {
+        return database.sampleViews(nowNanos);
     }
 
     /** The number of changes since the last {@link #commit}. */
@@ -161,7 +181,7 @@ public final class StoreState implements KeyedState {
         database.undoTo(position);
     }
 
-    /** The changes so far will not be undone. */
+    /** The changes so far will not be undone, and readers may see them. */
     public synchronized void commit() {
         database.commit();
     }
@@ -193,7 +213,8 @@ public final class StoreState implements KeyedState {
         reverted = true;
     }
 
-    public synchronized void close() {
+    /** Unlike {@link #close}, which programs can reach and which has no effect. */
+    public synchronized void closeDatabase() {
         database.close("the store is closed: close it only after its node and its readers");
     }
 }

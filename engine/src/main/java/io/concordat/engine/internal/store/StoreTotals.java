@@ -49,6 +49,10 @@ public final class StoreTotals {
         }
     }
 
+    long bytes() {
+        return bytes;
+    }
+
     public Summary summary() {
         if (summary == null) {
             summary = new Summary(digest.hash(), bytes);

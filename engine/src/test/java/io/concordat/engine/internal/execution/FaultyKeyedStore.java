@@ -83,7 +83,9 @@ final class FaultyKeyedStore implements KeyedStore, StoreDatabase {
 
     @Override
     public EntrySource snapshot() {
-        throw new UnsupportedOperationException();
+        FaultyKeyedStore copy = new FaultyKeyedStore();
+        copy.entries.putAll(entries);
+        return copy;
     }
 
     @Override

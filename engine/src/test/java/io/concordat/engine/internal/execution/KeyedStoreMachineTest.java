@@ -27,8 +27,10 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the failures of a machine and of its disk do to a group with a keyed store. */
@@ -77,6 +79,11 @@ class KeyedStoreMachineTest {
                 case "heap" -> heap.put(request, LARGE);
                 case "store" -> store.state().put(request, LARGE);
                 case "damaged" -> store.state().get(FaultyKeyedStore.DAMAGED);
+                case "freeze" -> {
+                    return CompletableFuture.supplyAsync(
+                                    () -> store.state().freeze().get(TEXT), task -> new Thread(task).start())
+                            .join();
+                }
                 case "caught" -> {
                     try {
                         return store.state().get(FaultyKeyedStore.DAMAGED);
@@ -137,6 +144,14 @@ class KeyedStoreMachineTest {
     void theStateLimitCountsTheHeapAlone() {
         start(7);
         assertThat(run(client.commands(1, "store", "heap", "a"))).isEqualTo("store STATE_FULL storea");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, afreeze", "8, a"})
+    void aThreadThatACommandWaitsForFreezesItsWritesOnlyInAnOldLog(int revision, String seen) {
+        start(revision);
+        run(client.commands(1, "a"));
+        assertThat(run(client.commands(2, "freeze"))).isEqualTo(seen);
     }
 
     @Test

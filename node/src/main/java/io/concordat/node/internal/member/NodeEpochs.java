@@ -19,7 +19,9 @@ import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.internal.epoch.EpochHost;
+import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.error.internal.Advice;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
@@ -31,7 +33,9 @@ import io.concordat.node.internal.code.IneffectiveSettings;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.meters.NodeGauge;
 import io.concordat.remote.Protocols;
+import io.concordat.runtime.internal.DescriptorBudget;
 import io.concordat.storage.RocksDisk;
+import io.concordat.storage.internal.store.StoreDirectory;
 import java.io.IOException;
 import java.io.SyncFailedException;
 import java.util.ArrayList;
@@ -313,6 +317,19 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     private NodeHeap heapOf(Configuration configuration) {
         boolean keeps = configuration.groups().stream().anyMatch(this::keepsChanges);
         return NodeHeap.of(configuration, parts.own(), keeps);
+    }
+
+    @Override
+    public void checkNewStore(String group) throws StartRefused {
+        String error = DescriptorBudget.ofProcess().validateStores(StoreDirectory.openCount());
+        if (error != null) {
+            throw new StartRefused(
+                    ErrorCode.USAGE,
+                    Advice.with(
+                            "group " + group + " cannot begin: " + error,
+                            "Restart the members with a higher limit on open files (ulimit -n), 20 more for each store,"
+                                    + " or remove groups."));
+        }
     }
 
     @Override

@@ -51,6 +51,11 @@ final class NodeMeters {
                     "state.used.ratio",
                     "use of the nearest limit, of the state or of a client key",
                     s -> s.getStateUsedPercent() / 100.0),
+            gauge("store.views", "frozen views of the durable store that are open", StatusReply::getStoreViews),
+            gauge(
+                    "store.view.age.seconds",
+                    "how long the oldest open view has kept replaced data on the disk",
+                    s -> s.getStoreViewAgeMillis() / 1e3),
             gauge("pending.bytes", "requests of clients from arrival to answer", StatusReply::getPendingBytes),
             gauge("sync.seconds", "median of the last 1,000 synced writes", s -> s.getSyncMicrosP50() / 1e6),
             gauge("pause.seconds", "longest pause within a minute", s -> s.getLongestPauseMillis() / 1e3),

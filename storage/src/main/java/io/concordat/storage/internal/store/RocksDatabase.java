@@ -8,19 +8,24 @@ import io.concordat.engine.internal.store.EntrySource;
 import io.concordat.engine.internal.store.StoreDatabase;
 import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Checkpoint;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -43,7 +48,7 @@ final class RocksDatabase implements StoreDatabase {
     private static final int PAGE_BYTES = 128 << 10;
 
     /** A longer run of removed keys is remembered as a {@linkplain KeyGaps gap}. */
-    private static final int SHORT_RUN = 64;
+    private static final int SHORT_RUN = 32;
 
     private static final int ANY_RUN = 0;
 
@@ -51,7 +56,9 @@ final class RocksDatabase implements StoreDatabase {
     private final Options options;
     private final RocksDB rocks;
     private final ReentrantReadWriteLock closing = new ReentrantReadWriteLock();
-    private final Set<Snapshot> snapshots = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean cancelled = new AtomicBoolean();
+    private final Set<Pinned> snapshots = ConcurrentHashMap.newKeySet();
+    private final StoreCompactor compactor;
 
     /** Those of the present version. The owner never writes while it takes a snapshot. */
     private final AtomicReference<KeyGaps> gaps = new AtomicReference<>(new KeyGaps());
@@ -83,6 +90,7 @@ final class RocksDatabase implements StoreDatabase {
             options.close();
             throw new IOException(directory + " cannot be opened: " + e.getMessage(), e);
         }
+        this.compactor = new StoreCompactor(this, directory, tableBytes());
     }
 
     private <T> T whileOpen(NativeCall<T> call) throws IOException {
@@ -195,15 +203,85 @@ final class RocksDatabase implements StoreDatabase {
         });
     }
 
-    /** Creates a directory with the present state, whose tables are hard links. */
-    void checkpoint(String nativeName) throws IOException {
+    @Override
+    public void reclaim(long obsoleteBytes, long liveBytes) throws IOException {
+        compactor.wrote(obsoleteBytes, liveBytes);
+        compactor.startIfOwed();
+    }
+
+    long tableBytes() throws IOException {
+        return whileOpen(() -> rocks.getLongProperty("rocksdb.live-sst-files-size"));
+    }
+
+    /** Completes when the snapshots from before the last write are closed. */
+    CompletableFuture<Void> olderViewsClosed() throws IOException {
+        long latest = whileOpen(rocks::getLatestSequenceNumber);
+        return CompletableFuture.allOf(snapshots.stream()
+                .filter(each -> each.sequence < latest)
+                .map(each -> each.released)
+                .toArray(CompletableFuture[]::new));
+    }
+
+    void purge(Duration waitForViews) throws IOException {
+        compactor.purge(waitForViews);
+    }
+
+    /** Rewrites the tables that overlap the range, without the entries that no snapshot shows. */
+    void compact(KeyRange range) throws IOException {
         flush();
+        Bytes end = range.end();
         whileOpen(() -> {
-            try (Checkpoint links = Checkpoint.create(rocks)) {
-                links.createCheckpoint(nativeName);
+            try (CompactRangeOptions how = StoreTuning.compaction()) {
+                // RocksDB's binding takes a missing end for the empty key.
+                rocks.compactRange(
+                        rocks.getDefaultColumnFamily(),
+                        array(range.start()),
+                        array(end == null ? lastKey(range.start()) : end),
+                        how);
             }
             return true;
         });
+    }
+
+    /** The greatest key in any table, even a removed one, or {@code least} if that is greater. */
+    private Bytes lastKey(Bytes least) {
+        return rocks.getLiveFilesMetaData().stream()
+                .map(table -> Bytes.wrap(table.largestKey()))
+                .reduce(least, BinaryOperator.maxBy(Bytes::compareTo));
+    }
+
+    /**
+     * Creates a directory with the present state, of which only the tables are synced. RocksDB's own checkpoints fail
+     * on the file systems that refuse a hard link as "not permitted".
+     */
+    void checkpoint(Path target) throws IOException {
+        flush();
+        Files.createDirectory(target);
+        whileOpen(() -> {
+            rocks.disableFileDeletions();
+            try {
+                copy(rocks.getLiveFiles(false), target);
+            } finally {
+                RocksVersions.enableFileDeletions(rocks);
+            }
+            return true;
+        });
+        compactor.startIfOwed();
+    }
+
+    /** A compaction may extend the manifest meanwhile, or begin another one. */
+    private void copy(RocksDB.LiveFiles live, Path target) throws IOException {
+        for (String withSlash : live.files) {
+            String name = withSlash.substring(1);
+            if (name.startsWith("MANIFEST-")) {
+                try (InputStream manifest = Files.newInputStream(directory.resolve(name))) {
+                    Files.write(target.resolve(name), manifest.readNBytes(Math.toIntExact(live.manifestFileSize)));
+                }
+                Files.writeString(target.resolve("CURRENT"), name + "\n");
+            } else if (!name.equals("CURRENT")) {
+                TableLinks.linkOrCopy(directory.resolve(name), target);
+            }
+        }
     }
 
     @Override
@@ -240,13 +318,20 @@ final class RocksDatabase implements StoreDatabase {
         PortableFiles.delete(journal(part));
     }
 
+    boolean isClosing() {
+        return cancelled.get();
+    }
+
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (!cancelled.getAndSet(true)) {
+            // A compaction holds the lock, possibly for minutes.
+            rocks.cancelAllBackgroundWork(false);
+        }
         closing.writeLock().lock();
         try {
             closed = true;
-            snapshots.forEach(rocks::releaseSnapshot);
-            snapshots.clear();
+            snapshots.forEach(Pinned::close);
             rocks.close();
             options.close();
             MEMTABLES.release(this);
@@ -258,15 +343,18 @@ final class RocksDatabase implements StoreDatabase {
     /** The entries at a snapshot. Its owner closes it only when no read of it runs. */
     private final class Pinned implements EntrySource {
         private final Snapshot snapshot;
+        private final long sequence;
+        private final CompletableFuture<Boolean> released = new CompletableFuture<>();
         private volatile KeyGaps known = Objects.requireNonNull(gaps.get());
 
         Pinned(Snapshot snapshot) {
             this.snapshot = snapshot;
-            snapshots.add(snapshot);
+            this.sequence = snapshot.getSequenceNumber();
+            snapshots.add(this);
         }
 
         private Snapshot unreleased() throws IOException {
-            if (!snapshots.contains(snapshot)) {
+            if (!snapshots.contains(this)) {
                 throw new IOException("this view of " + directory + " is closed");
             }
             return snapshot;
@@ -287,7 +375,8 @@ final class RocksDatabase implements StoreDatabase {
             return whileOpen(() -> pageBeyondGaps(unreleased(), range));
         }
 
-        private List<Map.Entry<Bytes, Bytes>> pageBeyondGaps(Snapshot at, KeyRange range) throws RocksDBException {
+        private List<Map.Entry<Bytes, Bytes>> pageBeyondGaps(Snapshot at, KeyRange range)
+                throws RocksDBException, IOException {
             KeyGaps before = known;
             KeyRange rest = before.skip(range);
             if (rest == null) {
@@ -300,6 +389,7 @@ final class RocksDatabase implements StoreDatabase {
             }
             KeyGaps learnt = before;
             while (rest != null && found.isEmpty()) {
+                long began = System.nanoTime();
                 KeyRange part = learnt.untilGap(rest);
                 found = pageAt(at, part.limit(1), ANY_RUN).entries();
                 if (!found.isEmpty()) {
@@ -307,12 +397,14 @@ final class RocksDatabase implements StoreDatabase {
                     part = part.isReversed() ? part.after(key) : part.before(key);
                 }
                 learnt = learnt.with(part);
+                compactor.crossed(part, System.nanoTime() - began);
                 rest = KeyGaps.beyond(rest, part);
                 rest = rest == null ? null : learnt.skip(rest);
             }
             known = learnt;
             // After a write, the gaps of this snapshot may hold entries.
             gaps.compareAndSet(before, learnt);
+            compactor.startIfOwed();
             return found;
         }
 
@@ -320,8 +412,9 @@ final class RocksDatabase implements StoreDatabase {
         public void close() {
             closing.readLock().lock();
             try {
-                if (snapshots.remove(snapshot)) {
+                if (snapshots.remove(this)) {
                     rocks.releaseSnapshot(snapshot);
+                    released.complete(true);
                 }
             } finally {
                 closing.readLock().unlock();

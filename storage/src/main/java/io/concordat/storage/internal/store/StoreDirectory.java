@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -36,7 +37,7 @@ public final class StoreDirectory implements KeyedStore, Closeable {
     private final NativePath nativePath;
     private final StoreLock lock;
     private final StoreState state;
-    private RocksDatabase database;
+    private volatile RocksDatabase database;
 
     public StoreDirectory(Path place) throws IOException {
         DurableFiles.createDirectories(place);
@@ -65,6 +66,11 @@ public final class StoreDirectory implements KeyedStore, Closeable {
             throw e;
         }
         this.state = new StoreState(database);
+    }
+
+    /** How many stores this process has open. */
+    public static int openCount() {
+        return StoreLock.heldCount();
     }
 
     private RocksDatabase open(Path path, Mode mode) throws IOException {
@@ -105,7 +111,7 @@ public final class StoreDirectory implements KeyedStore, Closeable {
         Path built = freeScratch(checkpoint);
         try {
             Bytes totals = state.flush();
-            database.checkpoint(nativeName(built));
+            database.checkpoint(built);
             publish(built, totals);
         } finally {
             DurableFiles.deleteTree(built);
@@ -119,16 +125,17 @@ public final class StoreDirectory implements KeyedStore, Closeable {
             DurableFiles.deleteTree(working);
             Files.createDirectory(working);
             for (Path file : list(saved)) {
-                Path copy = working.resolve(file.getFileName());
-                if (isTable(file)) {
-                    Files.createLink(copy, file);
-                } else {
-                    Files.copy(file, copy);
-                }
+                TableLinks.linkOrCopy(file, working);
             }
             database = open(working, Mode.CONTINUE);
             return database;
         });
+    }
+
+    /** Not synchronized, because snapshots must continue meanwhile. */
+    public void purge(Duration waitForViews) throws IOException {
+        Bytes unused = state.flush();
+        database.purge(waitForViews);
     }
 
     @Override
@@ -157,8 +164,8 @@ public final class StoreDirectory implements KeyedStore, Closeable {
         Files.write(built.resolve(SUMMARY), totals.toArray());
         Files.write(built.resolve(SEAL), seal(built).toArray());
         for (Path file : list(built)) {
-            // RocksDB has synced its tables.
-            if (!isTable(file)) {
+            // The tables are synced already.
+            if (!TableLinks.isTable(file)) {
                 DurableFiles.sync(file);
             }
         }
@@ -204,7 +211,7 @@ public final class StoreDirectory implements KeyedStore, Closeable {
     public synchronized void close() throws IOException {
         try (lock;
                 nativePath) {
-            state.close();
+            state.closeDatabase();
         }
     }
 
@@ -218,11 +225,6 @@ public final class StoreDirectory implements KeyedStore, Closeable {
         }
         DurableFiles.sync(directory);
         DurableFiles.deleteTree(directory);
-    }
-
-    /** Tables never change. */
-    private static boolean isTable(Path file) {
-        return file.toString().endsWith(".sst");
     }
 
     private static List<Path> list(Path directory) throws IOException {

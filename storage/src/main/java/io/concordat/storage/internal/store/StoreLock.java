@@ -47,6 +47,10 @@ final class StoreLock implements Closeable {
         this.channel = mark;
     }
 
+    static int heldCount() {
+        return OPEN.size();
+    }
+
     void requireHeld() throws IOException {
         if (!channel.isOpen()) {
             throw new IOException("the store in " + directory + " is closed");

@@ -2,6 +2,7 @@ package io.concordat.storage.internal.store;
 
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
@@ -27,6 +28,13 @@ final class StoreTuning {
     private static final int TABLE_FORMAT = 5;
 
     private StoreTuning() {}
+
+    /** RocksDB may move a table to the last level with its removed keys, so that level is rewritten too. */
+    static CompactRangeOptions compaction() {
+        return new CompactRangeOptions()
+                .setExclusiveManualCompaction(false)
+                .setBottommostLevelCompaction(RocksVersions.rewritingLastLevel());
+    }
 
     static Options options() {
         return new Options()

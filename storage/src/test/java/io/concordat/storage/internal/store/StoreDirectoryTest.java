@@ -88,7 +88,7 @@ class StoreDirectoryTest {
 
         View after = state.freeze();
         assertThatThrownBy(() -> state.scan(KeyRange.all(), (key, value) -> {
-                    state.close();
+                    state.closeDatabase();
                     return true;
                 }))
                 .hasMessageContaining("is closed");
