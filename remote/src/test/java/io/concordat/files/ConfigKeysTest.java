@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.config.internal.HostSettings;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -92,6 +93,13 @@ class ConfigKeysTest {
 
         assertThatThrownBy(() -> ConfigKeys.changed(both, Map.of(bundle, "101")))
                 .hasMessageContainingAll(bound, bundle);
+    }
+
+    @Test
+    void membersInMemoryIgnoreOnlyTheLogSettingsOfANode() {
+        assertThat(ConfigKeys.all())
+                .filteredOn(key -> key.name().startsWith("log."))
+                .allMatch(key -> HostSettings.includes(key.name()) == (key.scope() == ConfigKey.Scope.NODE));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
+import io.concordat.config.Settings;
 import io.concordat.error.internal.Advice;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,7 @@ public final class ChangeRules {
             }
         }
         String reason = ofProtocol(present.roster(), next);
-        reason = reason == null ? ofNewerSettings(next) : reason;
+        reason = reason == null ? ofNewerSettings(next.settings(), next.revision()) : reason;
         reason = reason == null ? ApprovalRules.violation(next) : reason;
         reason = reason == null ? ofMembers(present, next) : reason;
         reason = reason == null ? ClientRights.violation(present, next) : reason;
@@ -69,9 +70,10 @@ public final class ChangeRules {
         return reason == null ? ofEpochs(present, next) : reason;
     }
 
-    private static @Nullable String ofNewerSettings(Configuration next) {
+    /** Why an epoch with this engine revision cannot have these settings. */
+    public static @Nullable String ofNewerSettings(Settings agreed, int revision) {
         for (Map.Entry<String, Integer> setting : NEWER_SETTINGS) {
-            if (!next.settings().text(setting.getKey(), "").isEmpty() && next.revision() < setting.getValue()) {
+            if (!agreed.text(setting.getKey(), "").isEmpty() && revision < setting.getValue()) {
                 return Advice.with(
                         setting.getKey() + " needs engine revision " + setting.getValue(),
                         "Run `concordat upgrade` first.");

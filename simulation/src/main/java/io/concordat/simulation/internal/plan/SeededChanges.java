@@ -1,6 +1,7 @@
 package io.concordat.simulation.internal.plan;
 
 import io.concordat.approval.internal.Threshold;
+import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.Revisions;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
@@ -44,13 +45,19 @@ public record SeededChanges(
                 plan.oneElectionTurn ? GROUPS_WITH_ONE_TURN : random.chance(withSecondGroup) ? 2 : 1,
                 random.chance(0.4),
                 kinds.contains(ChangeKind.NEW_VERSION) && random.chance(0.5) && !Threshold.isJoint(plan.settings)
-                        ? Revisions.OLDEST + random.below(Revisions.NEWEST - Revisions.OLDEST)
+                        ? olderRevision(plan, random)
                         : Revisions.NEWEST,
                 allowed.contains(ChangeKind.ADD_GROUP) && random.chance(0.9)
                         ? Stream.of(ChangeKind.ADD_GROUP, ChangeKind.CHANGE_CLIENT)
                                 .filter(allowed::contains)
                                 .toList()
                         : List.of());
+    }
+
+    /** The newest one if the settings of the plan rule out the chosen one. */
+    private static int olderRevision(SimulationPlan plan, RandomSource random) {
+        int chosen = Revisions.OLDEST + random.below(Revisions.NEWEST - Revisions.OLDEST);
+        return ChangeRules.ofNewerSettings(plan.settings, chosen) == null ? chosen : Revisions.NEWEST;
     }
 
     public boolean any() {
