@@ -55,6 +55,14 @@ class FoundCommandTest {
     }
 
     @Test
+    void theBoundIsRecommendedBesideRotation() {
+        String check = "found b" + TERMS + " --dry-run --set pbft.rotation-interval=5s";
+        assertThat(run(check).exits(0).err()).contains("set log.unexecuted-commands");
+        assertThat(run(check + " --set log.unexecuted-commands=1000").exits(0).err()).doesNotContain("unexecuted");
+        assertThat(run(check + " --set log.unexecuted-commands=100").exits(2).err()).contains("limits.bundle-commands");
+    }
+
+    @Test
     void allPartiesGetOneClusterAndOneFingerprint() throws IOException {
         // As PowerShell saves it.
         Files.writeString(home.resolve("c.txt"), Files.readString(home.resolve("c.txt")), StandardCharsets.UTF_16);

@@ -7,6 +7,7 @@ import io.concordat.simulation.internal.robustness.LastingFault;
 import io.concordat.simulation.internal.robustness.RobustnessRun;
 import io.concordat.simulation.internal.robustness.ServiceLevel;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RobustnessTest {
     private static final Duration TURN = Duration.ofSeconds(5);
     private static final Map<String, String> ROTATION = Map.of("pbft.rotation-interval", "5s");
+    private static final Map<String, String> BOUNDED = Map.of("pbft.rotation-interval", "5s", "log.unexecuted-commands", "1000");
 
     /** The member sends 96 MB to each of the others, and each group alone would have room for its part. */
     private static final long MOST_PEER_BYTES = 32 << 20;
@@ -37,12 +39,34 @@ class RobustnessTest {
         assertBoundedByTurns(FaultTable.named(name), 2);
     }
 
-    /** The manual names the exception: rotation does not bound the work that a primary orders. */
+    /** The manual names the exception: rotation alone does not bound the work that a primary orders. */
     static Stream<String> rotationBoundsTheLoss() {
         return Stream.concat(
                         FaultTable.ROWS.stream(), LongStream.rangeClosed(1, 10).mapToObj(FaultTable::combination))
                 .map(LastingFault::name)
                 .filter(name -> !name.equals("stuffed-batches"));
+    }
+
+    @Test
+    void withTheBoundAPrimaryThatFillsTheLogCostsLittleMoreThanItsTurn() {
+        assertServed(new RobustnessRun(FaultTable.named("stuffed-batches"), BOUNDED).measure(TURN.multipliedBy(4)), 60);
+    }
+
+    /** Every quorum needs the slow member's vote, which waits for its state machine. */
+    @ParameterizedTest
+    @CsvSource({"5s", "''"})
+    void withTheBoundAndOneMemberDownTheGroupKeepsThePaceOfASlowOne(String turn) {
+        LastingFault fault = new LastingFault(
+                "down-and-slow", List.of(4), List.of(), FaultTable.named("stuffed-batches").traffic(), cluster -> {
+                    cluster.node(4).crash();
+                    cluster.node(3).cpu().orElseThrow().slowDown(2);
+                });
+        Map<String, String> settings = Map.of("pbft.rotation-interval", turn, "log.unexecuted-commands", "1000");
+        ServiceLevel level = new RobustnessRun(fault, settings).measure(Duration.ofSeconds(25));
+
+        assertThat(level.violations()).isEmpty();
+        assertThat(level.percent()).as("%s", level).isBetween(45.0, 65.0);
+        assertThat(level.failures()).as("%s", level).isZero();
     }
 
     @Test

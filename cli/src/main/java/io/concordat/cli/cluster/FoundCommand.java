@@ -2,6 +2,7 @@ package io.concordat.cli.cluster;
 
 import io.concordat.approval.internal.Threshold;
 import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.UnexecutedCommands;
 import io.concordat.cli.GroupSize;
 import io.concordat.cli.Output;
 import io.concordat.cli.ProtocolName;
@@ -102,6 +103,10 @@ public final class FoundCommand extends ResultCommand {
                     + (dryRun
                             ? "To bound that, all parties add --set " + Rotation.KEY + "=5s."
                             : "To bound that, run `concordat config set " + Rotation.KEY + " 5s`."));
+        }
+        if ((settings.containsKey(Rotation.KEY) || settings.containsKey(Threshold.KEY)) && !settings.containsKey(UnexecutedCommands.KEY)) {
+            Output.say("note: one key can fill a log with slow commands, and so hold up all clients and its own"
+                    + " revocation. To bound that, set " + UnexecutedCommands.KEY + ", for example to 1000.");
         }
         output.result(
                 Json.object(

@@ -1,8 +1,10 @@
 package io.concordat.cli.simulate;
 
+import io.concordat.change.internal.UnexecutedCommands;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
+import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigKeys;
 import io.concordat.node.Json;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +61,9 @@ public final class RobustnessCommand extends ResultCommand {
             description = "The values of pbft.rotation-interval with which each fault runs (default off,5s).")
     private List<String> rotations = List.of(OFF, "5s");
 
+    @Option(names = "--bound", paramLabel = "N", description = "The value of log.unexecuted-commands (default: none).")
+    private @Nullable Integer bound;
+
     @Option(
             names = "--sim-time",
             paramLabel = "TIME",
@@ -66,7 +72,11 @@ public final class RobustnessCommand extends ResultCommand {
 
     @Override
     public Integer call() {
-        rotations.forEach(rotation -> settings(rotation).values().forEach(ConfigKeys.named(ROTATION)::check));
+        rotations.forEach(rotation -> settings(rotation).forEach((key, value) -> ConfigKeys.named(key).check(value)));
+        int bundle = Limits.DEFAULTS.bundleCommands();
+        if (bound != null && bound < bundle) {
+            throw CommandFailed.usage("--bound is less than one bundle of the simulated cluster", bundle + " or more");
+        }
         if (simTime != null && simTime.toSeconds() < 1) {
             throw CommandFailed.usage("--sim-time is too short to measure a rate", "1s or more");
         }
@@ -93,8 +103,15 @@ public final class RobustnessCommand extends ResultCommand {
         return violations.isEmpty() ? 0 : ErrorCode.VERIFICATION_FAILED.exit();
     }
 
-    private static Map<String, String> settings(String rotation) {
-        return rotation.equals(OFF) ? Map.of() : Map.of(ROTATION, rotation);
+    private Map<String, String> settings(String rotation) {
+        Map<String, String> settings = new TreeMap<>();
+        if (!rotation.equals(OFF)) {
+            settings.put(ROTATION, rotation);
+        }
+        if (bound != null) {
+            settings.put(UnexecutedCommands.KEY, bound.toString());
+        }
+        return settings;
     }
 
     private List<LastingFault> faults() {
