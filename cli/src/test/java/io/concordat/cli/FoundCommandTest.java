@@ -58,8 +58,10 @@ class FoundCommandTest {
     void theBoundIsRecommendedBesideRotation() {
         String check = "found b" + TERMS + " --dry-run --set pbft.rotation-interval=5s";
         assertThat(run(check).exits(0).err()).contains("set log.unexecuted-commands");
-        assertThat(run(check + " --set log.unexecuted-commands=1000").exits(0).err()).doesNotContain("unexecuted");
-        assertThat(run(check + " --set log.unexecuted-commands=100").exits(2).err()).contains("limits.bundle-commands");
+        assertThat(run(check + " --set log.unexecuted-commands=1000").exits(0).err())
+                .doesNotContain("unexecuted");
+        assertThat(run(check + " --set log.unexecuted-commands=100").exits(2).err())
+                .contains("limits.bundle-commands");
     }
 
     @Test

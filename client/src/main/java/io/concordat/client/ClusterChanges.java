@@ -259,7 +259,10 @@ public final class ClusterChanges {
                 MemberKeys.withoutThoseOfRemoved(before, MemberKeys.attributed(before, ended, clientKeys)));
     }
 
-    /** The changes that wait for further administrators. Empty unless {@code admin.approvals} is above 1. */
+    /**
+     * The changes that wait for further administrators, and those that members have signed but that are not made. Empty
+     * unless {@code admin.approvals} is above 1.
+     */
     public CompletableFuture<List<PendingChange>> pendingChanges(Duration timeout) {
         return aboutApprovals(ApprovalRequests::pending, timeout);
     }
@@ -278,7 +281,10 @@ public final class ClusterChanges {
                         new ApprovedEdit(digest, next.orElse(null)))));
     }
 
-    /** Withdraws this key's approval, if any. A change that has had enough approvals may still take effect. */
+    /**
+     * Withdraws this key's approval, if any. Fails with TIMEOUT if it is too late, because members have signed a change
+     * with that approval. Such a change stays pending, and may take effect until any other one is made.
+     */
     public CompletableFuture<Void> withdrawApproval(Duration timeout) {
         return aboutApprovals(members -> members.withdraw(Bytes.EMPTY), timeout);
     }

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param difference to the present configuration, as {@link io.concordat.change.ConfigurationDifference} describes it.
  *     The limits that change with it follow. This client has computed it, so neither a member nor the proposer can
- *     hide a part
+ *     hide a part. If members may have signed the change, a last line that begins with WARNING says so
  * @param approvers those whose approval at least one correct voter holds
  * @param needed the present value of {@code admin.approvals}
  */

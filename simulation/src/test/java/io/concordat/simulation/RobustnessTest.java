@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RobustnessTest {
     private static final Duration TURN = Duration.ofSeconds(5);
     private static final Map<String, String> ROTATION = Map.of("pbft.rotation-interval", "5s");
-    private static final Map<String, String> BOUNDED = Map.of("pbft.rotation-interval", "5s", "log.unexecuted-commands", "1000");
+    private static final Map<String, String> BOUNDED =
+            Map.of("pbft.rotation-interval", "5s", "log.unexecuted-commands", "1000");
 
     /** The member sends 96 MB to each of the others, and each group alone would have room for its part. */
     private static final long MOST_PEER_BYTES = 32 << 20;
@@ -57,7 +58,11 @@ class RobustnessTest {
     @CsvSource({"5s", "''"})
     void withTheBoundAndOneMemberDownTheGroupKeepsThePaceOfASlowOne(String turn) {
         LastingFault fault = new LastingFault(
-                "down-and-slow", List.of(4), List.of(), FaultTable.named("stuffed-batches").traffic(), cluster -> {
+                "down-and-slow",
+                List.of(4),
+                List.of(),
+                FaultTable.named("stuffed-batches").traffic(),
+                cluster -> {
                     cluster.node(4).crash();
                     cluster.node(3).cpu().orElseThrow().slowDown(2);
                 });

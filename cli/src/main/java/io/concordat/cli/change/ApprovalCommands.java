@@ -62,7 +62,9 @@ public final class ApprovalCommands {
                 "the change is made, and the cluster is in epoch " + now.epoch());
     }
 
-    @Command(name = "withdraw", description = "Withdraw the approval of this key.")
+    @Command(
+            name = "withdraw",
+            description = "Withdraw the approval of this key. Exits with 4 if members have already signed the change.")
     void withdraw(@Mixin ChangeOptions options) {
         options.apply(admin -> {
             admin.withdrawApproval();

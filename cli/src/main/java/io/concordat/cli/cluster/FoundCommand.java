@@ -104,7 +104,8 @@ public final class FoundCommand extends ResultCommand {
                             ? "To bound that, all parties add --set " + Rotation.KEY + "=5s."
                             : "To bound that, run `concordat config set " + Rotation.KEY + " 5s`."));
         }
-        if ((settings.containsKey(Rotation.KEY) || settings.containsKey(Threshold.KEY)) && !settings.containsKey(UnexecutedCommands.KEY)) {
+        if ((settings.containsKey(Rotation.KEY) || settings.containsKey(Threshold.KEY))
+                && !settings.containsKey(UnexecutedCommands.KEY)) {
             Output.say("note: one key can fill a log with slow commands, and so hold up all clients and its own"
                     + " revocation. To bound that, set " + UnexecutedCommands.KEY + ", for example to 1000.");
         }

@@ -72,7 +72,8 @@ public final class RobustnessCommand extends ResultCommand {
 
     @Override
     public Integer call() {
-        rotations.forEach(rotation -> settings(rotation).forEach((key, value) -> ConfigKeys.named(key).check(value)));
+        rotations.forEach(rotation ->
+                settings(rotation).forEach((key, value) -> ConfigKeys.named(key).check(value)));
         int bundle = Limits.DEFAULTS.bundleCommands();
         if (bound != null && bound < bundle) {
             throw CommandFailed.usage("--bound is less than one bundle of the simulated cluster", bundle + " or more");

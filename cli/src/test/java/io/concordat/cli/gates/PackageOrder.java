@@ -18,8 +18,8 @@ final class PackageOrder {
             "client",
             "change approval survey feed core session reads routing link",
             "engine",
-            "host approval restore group replica apply intake idle peers context leading diagnosis epoch snapshot log execution"
-                    + " store state",
+            "host approval restore group replica apply intake idle peers context leading diagnosis epoch snapshot"
+                    + " log execution store state",
             "node",
             "restore local founding forming http member meters directory code process",
             "net",

@@ -8,16 +8,32 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The approvals that one member holds: for each administrator's key, the digest of a next configuration. */
-public record Approvals(SortedMap<Bytes, Hash> byKey) {
+/**
+ * The approvals that one member holds.
+ *
+ * @param byKey for each administrator's key, the digest of a next configuration
+ * @param signed the changes for which it has used approvals. The encoding omits an empty list, as release 0.7 does
+ */
+public record Approvals(SortedMap<Bytes, Hash> byKey, Set<Hash> signed) {
+    /** What administrators can do about a signed change that they no longer want. */
+    public static final String HOW_TO_VOID =
+            "Any other change voids it, so let the administrators make one now, such as a `concordat config set`.";
+
     private static final int KEY_BYTES = 32;
 
     public Approvals {
         byKey = Collections.unmodifiableSortedMap(new TreeMap<>(byKey));
+        signed = Collections.unmodifiableSet(new LinkedHashSet<>(signed));
+    }
+
+    public Approvals(SortedMap<Bytes, Hash> byKey) {
+        this(byKey, Set.of());
     }
 
     /** The administrators of {@code present} that have approved {@code digest}. */
@@ -33,10 +49,12 @@ public record Approvals(SortedMap<Bytes, Hash> byKey) {
     }
 
     public Bytes encode() {
-        return new ByteWriter(256)
-                .list(byKey.entrySet(), (each, out) -> out.raw(each.getKey())
-                        .raw(each.getValue().bytes()))
-                .toBytes();
+        ByteWriter all = new ByteWriter(256).list(byKey.entrySet(), (each, out) -> out.raw(each.getKey())
+                .raw(each.getValue().bytes()));
+        if (!signed.isEmpty()) {
+            all.list(signed, (digest, out) -> out.raw(digest.bytes()));
+        }
+        return all.toBytes();
     }
 
     public static Approvals decode(ByteReader in) throws MalformedException {
@@ -44,6 +62,8 @@ public record Approvals(SortedMap<Bytes, Hash> byKey) {
         for (int left = in.count(KEY_BYTES + Hash.LENGTH); left > 0; left--) {
             byKey.put(in.raw(KEY_BYTES), new Hash(in.raw(Hash.LENGTH)));
         }
-        return new Approvals(byKey);
+        List<Hash> signed =
+                in.remaining() == 0 ? List.of() : in.list(Hash.LENGTH, one -> new Hash(one.raw(Hash.LENGTH)));
+        return new Approvals(byKey, new LinkedHashSet<>(signed));
     }
 }

@@ -40,10 +40,16 @@ public final class NodeOperations {
      */
     public static final int APPROVE = 20;
 
-    /** The digest whose approval the administrator withdraws, or no payload for any. The answer is empty. */
+    /**
+     * The digest whose approval the administrator withdraws, or no payload for any. The answer is empty. It is
+     * WRONG_CONFIGURATION if the member has already signed a change with that approval, which ends nevertheless.
+     */
     public static final int WITHDRAW = 21;
 
-    /** No payload. The answer is the member's {@code Approvals}. */
+    /**
+     * The answer is the member's {@code Approvals}. A payload, which release 0.7 neither sends nor reads, asks for the
+     * signed changes too.
+     */
     public static final int APPROVALS = 22;
 
     /** A digest from the member's approvals. The answer is that configuration. */

@@ -8,7 +8,6 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
-import io.concordat.change.Roster;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.client.ClientException;
 import io.concordat.client.PendingChange;
@@ -23,8 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /** An administrator's questions to all members of {@code present} about approvals. Confined to the client's loop. */
 public record ApprovalRequests(ClientCore client, Configuration present) {
@@ -32,6 +32,7 @@ public record ApprovalRequests(ClientCore client, Configuration present) {
     private static final long WRITING_GRACE_NANOS = 1_000_000_000;
 
     private static final long READING_GRACE_NANOS = 250_000_000;
+    private static final Bytes WITH_SIGNED = Bytes.wrap(new byte[] {1});
 
     /** The count is a second question: of two administrators who approve at once, one then sees both approvals. */
     public CompletableFuture<HeldApprovals> approve(Configuration next) {
@@ -41,7 +42,8 @@ public record ApprovalRequests(ClientCore client, Configuration present) {
                 .toList();
         return Futures.all(confirmations)
                 .thenCompose(confirmed -> tell(NodeOperations.APPROVE, next.encode()))
-                .thenCompose(done -> held());
+                .thenAccept(this::ofQuorum)
+                .thenCompose(done -> held(any -> true));
     }
 
     private boolean getsAnotherKey(ClusterMember next) {
@@ -71,24 +73,42 @@ public record ApprovalRequests(ClientCore client, Configuration present) {
                 });
     }
 
-    /** {@code digest}: empty for whichever change this key has approved. */
+    /**
+     * Succeeds only if a quorum has not used the approval. Any quorum that signs shares a correct voter with that one.
+     *
+     * @param digest empty for whichever change this key has approved
+     */
     public CompletableFuture<Void> withdraw(Bytes digest) {
-        return Threshold.isJoint(present.settings())
-                ? tell(NodeOperations.WITHDRAW, digest)
-                : CompletableFuture.completedFuture(null);
+        if (!Threshold.isJoint(present.settings())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return tell(NodeOperations.WITHDRAW, digest).thenAccept(poll -> {
+            SortedMap<Integer, ClientException> signers = new TreeMap<>(poll.failures);
+            signers.keySet().retainAll(Survey.numbers(present.roster().voters()));
+            signers.values().removeIf(failure -> failure.code() != ErrorCode.WRONG_CONFIGURATION);
+            if (signers.size() >= present.roster().oneCorrect()) {
+                throw new ClientException(
+                        ErrorCode.TIMEOUT,
+                        Advice.with(
+                                "it is too late to withdraw, and the change may still take effect"
+                                        + Survey.listed(signers, client.history()),
+                                Approvals.HOW_TO_VOID));
+            }
+            ofQuorum(poll);
+        });
     }
 
     public CompletableFuture<List<PendingChange>> pending() {
         if (!Threshold.isJoint(present.settings())) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return held().thenCompose(held -> {
+        return held(reports -> !reports.leavesDoubt()).thenCompose(held -> {
             List<PendingChange> found = new ArrayList<>();
             // One at a time, because a member may have few places for this key.
             CompletableFuture<Void> fetched = CompletableFuture.completedFuture(null);
             for (Hash digest : held.digests()) {
                 fetched = fetched.thenCompose(earlier -> fetch(digest))
-                        .thenAccept(next -> next.map(held::pending).ifPresent(found::add));
+                        .thenAccept(next -> next.flatMap(held::listed).ifPresent(found::add));
             }
             return fetched.thenApply(all -> List.copyOf(found));
         });
@@ -115,32 +135,35 @@ public record ApprovalRequests(ClientCore client, Configuration present) {
                 .thenApply(poll -> poll.answers.values().stream().findFirst());
     }
 
-    private CompletableFuture<HeldApprovals> held() {
-        return ofQuorum(
-                        node -> ask(node, NodeOperations.APPROVALS, Bytes.EMPTY, Approvals::decode),
+    /** Slower members are awaited until the reports are {@code conclusive}. */
+    private CompletableFuture<HeldApprovals> held(Predicate<HeldApprovals> conclusive) {
+        return new Poll<Approvals>(
+                        client.context.loop, Survey.numbers(present.roster().members()))
+                .ask(
+                        node -> ask(node, NodeOperations.APPROVALS, WITH_SIGNED, Approvals::decode),
+                        answers -> isQuorum(answers) && conclusive.test(new HeldApprovals(present, answers)),
                         READING_GRACE_NANOS)
-                .thenApply(answers -> new HeldApprovals(present, answers));
+                .thenApply(poll -> new HeldApprovals(present, ofQuorum(poll)));
     }
 
-    private CompletableFuture<Void> tell(int operation, Bytes payload) {
-        return ofQuorum(node -> ask(node, operation, payload, in -> true), WRITING_GRACE_NANOS)
-                .thenAccept(answers -> {});
+    private CompletableFuture<Poll<Boolean>> tell(int operation, Bytes payload) {
+        return new Poll<Boolean>(
+                        client.context.loop, Survey.numbers(present.roster().members()))
+                .ask(node -> ask(node, operation, payload, in -> true), this::isQuorum, WRITING_GRACE_NANOS);
     }
 
-    private <T> CompletableFuture<SortedMap<Integer, T>> ofQuorum(
-            IntFunction<CompletableFuture<T>> question, long graceNanos) {
-        Roster roster = present.roster();
-        return new Poll<T>(client.context.loop, Survey.numbers(roster.members()))
-                .ask(question, answers -> Survey.isQuorum(roster, answers.keySet()), graceNanos)
-                .thenApply(poll -> {
-                    if (Survey.isQuorum(roster, poll.answers.keySet())) {
-                        return poll.answers;
-                    }
-                    throw new ClientException(
-                            Survey.agreedRefusal(poll.failures, roster, ErrorCode.NO_QUORUM),
-                            "too few voters have accepted the request"
-                                    + Survey.listed(poll.failures, client.history()));
-                });
+    private boolean isQuorum(SortedMap<Integer, ?> answers) {
+        return Survey.isQuorum(present.roster(), answers.keySet());
+    }
+
+    /** The answers. Throws unless a quorum has given them. */
+    private <T> SortedMap<Integer, T> ofQuorum(Poll<T> poll) {
+        if (!isQuorum(poll.answers)) {
+            throw new ClientException(
+                    Survey.agreedRefusal(poll.failures, present.roster(), ErrorCode.NO_QUORUM),
+                    "too few voters have accepted the request" + Survey.listed(poll.failures, client.history()));
+        }
+        return poll.answers;
     }
 
     private <T> CompletableFuture<T> ask(int node, int operation, Bytes payload, ByteReader.Decoder<T> decoder) {

@@ -15,40 +15,84 @@ import io.concordat.client.PendingChange;
 import io.concordat.client.internal.survey.Survey;
 import io.concordat.error.internal.Advice;
 import io.concordat.memory.internal.Consequences;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The approvals that the members report, by node. No single report is believed under PBFT. */
+/** The approvals that at least a quorum reports, by node. No single report is believed under PBFT. */
 public record HeldApprovals(Configuration present, SortedMap<Integer, Approvals> byNode) {
-    /** The changes that an administrator has approved at a correct voter. */
+    /** Of one voter's signed changes that the others neither confirm nor refute. Each takes time to fetch. */
+    private static final int MOST_DOUBTFUL = 4;
+
+    /** The changes that may have been signed, and those that an administrator has approved at a correct voter. */
     List<Hash> digests() {
-        return ApprovalRules.administrators(present).stream()
+        Stream<Hash> signed = ofVoters()
+                .flatMap(held -> Stream.concat(
+                        held.signed().stream().filter(this::isSigned),
+                        held.signed().stream().filter(this::isDoubtful).limit(MOST_DOUBTFUL)));
+        Stream<Hash> approved = ApprovalRules.administrators(present).stream()
                 .flatMap(administrator -> byNode.values().stream()
                         .flatMap(held -> Stream.ofNullable(held.byKey().get(administrator.key())))
-                        .filter(digest -> isAttested(administrator, digest)))
-                .distinct()
-                .toList();
+                        .filter(digest -> isAttested(administrator, digest)));
+        return Stream.concat(signed, approved).distinct().toList();
+    }
+
+    /** Whether further reports are needed to tell if a change was signed. */
+    boolean leavesDoubt() {
+        return ofVoters().flatMap(held -> held.signed().stream()).anyMatch(this::isDoubtful);
+    }
+
+    private boolean isSigned(Hash digest) {
+        return oneCorrectReports(held -> held.signed().contains(digest));
+    }
+
+    /** Only a quorum refutes a report, because it shares a correct voter with any quorum that may have signed. */
+    private boolean isDoubtful(Hash digest) {
+        long denials =
+                ofVoters().filter(held -> !held.signed().contains(digest)).count();
+        return !isSigned(digest) && denials < present.roster().quorum();
     }
 
     private boolean isAttested(EnrolledClient administrator, Hash digest) {
-        long voters = byNode.entrySet().stream()
-                .filter(each -> present.roster().voter(each.getKey()).isPresent()
-                        && digest.equals(each.getValue().byKey().get(administrator.key())))
-                .count();
-        return voters >= present.roster().oneCorrect();
+        return oneCorrectReports(held -> digest.equals(held.byKey().get(administrator.key())));
+    }
+
+    private boolean oneCorrectReports(Predicate<Approvals> fact) {
+        return ofVoters().filter(fact).count() >= present.roster().oneCorrect();
+    }
+
+    private Stream<Approvals> ofVoters() {
+        return present.roster().voters().stream().flatMap(voter -> Stream.ofNullable(byNode.get(voter.node())));
+    }
+
+    /** Empty for invalid settings, which a Byzantine voter may claim to have signed, but no correct one has. */
+    Optional<PendingChange> listed(Configuration next) {
+        try {
+            return Optional.of(pending(next));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     PendingChange pending(Configuration next) {
+        List<String> lines = new ArrayList<>(ConfigurationDifference.between(present, next));
+        lines.addAll(Consequences.implied(present, next));
+        if (isSigned(next.digest())) {
+            lines.add("WARNING: members have signed this change, so it may take effect without further approvals. "
+                    + Approvals.HOW_TO_VOID);
+        } else if (isDoubtful(next.digest())) {
+            lines.add("WARNING: a member claims to have signed this change, and too few others answer to refute that. "
+                    + Approvals.HOW_TO_VOID);
+        }
         return new PendingChange(
                 next,
-                Stream.concat(
-                                ConfigurationDifference.between(present, next).stream(),
-                                Consequences.implied(present, next).stream())
-                        .toList(),
+                lines,
                 ApprovalRules.administrators(present).stream()
                         .filter(administrator -> isAttested(administrator, next.digest()))
                         .toList(),

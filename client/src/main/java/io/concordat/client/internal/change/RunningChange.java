@@ -177,7 +177,7 @@ public final class RunningChange {
         } else if (approved != null && approved.epoch() > client.epoch() && !(cause instanceof ApprovalsNeeded)) {
             result.completeExceptionally(new ClientException(
                     ErrorCode.TIMEOUT,
-                    "the change may still take effect until its approval is withdrawn, and may be repeated: "
+                    "the change may still take effect while `concordat change ls` lists it, and may be repeated: "
                             + RequestFailures.reason(RequestFailures.of(cause))));
         } else {
             result.completeExceptionally(

@@ -17,7 +17,9 @@ import io.concordat.client.internal.survey.Survey;
 import io.concordat.config.Settings;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +54,31 @@ class HeldApprovalsTest {
         HeldApprovals held = new HeldApprovals(PRESENT, new TreeMap<>(Map.of(1, BOTH, 2, NONE, 3, NONE)));
         assertThat(held.digests()).isEmpty();
         assertThat(held.pending(NEXT).approvers()).isEmpty();
+    }
+
+    @Test
+    void oneReportOfASignatureCountsUntilAQuorumDeniesIt() {
+        Approvals signed = new Approvals(new TreeMap<>(), Set.of(NEXT.digest()));
+        HeldApprovals three = new HeldApprovals(PRESENT, new TreeMap<>(Map.of(1, signed, 2, NONE, 3, NONE)));
+        assertThat(three.leavesDoubt()).isTrue();
+        assertThat(three.digests()).containsExactly(NEXT.digest());
+        assertThat(three.pending(NEXT).difference()).last().asString().contains("claims to have signed");
+
+        HeldApprovals all = new HeldApprovals(PRESENT, new TreeMap<>(Map.of(1, signed, 2, NONE, 3, NONE, 4, NONE)));
+        assertThat(all.leavesDoubt()).isFalse();
+        assertThat(all.digests()).isEmpty();
+    }
+
+    @Test
+    void inventedSignaturesNeitherFloodNorBreakTheList() {
+        Set<Hash> invented =
+                IntStream.range(0, 1_000).mapToObj(i -> new Hash(key(i))).collect(Collectors.toSet());
+        Approvals liar = new Approvals(new TreeMap<>(), invented);
+        HeldApprovals held = new HeldApprovals(PRESENT, new TreeMap<>(Map.of(1, liar, 2, BOTH, 3, BOTH)));
+
+        assertThat(held.digests()).hasSize(5).contains(NEXT.digest());
+        assertThat(held.listed(NEXT.withSetting(Threshold.KEY, "many"))).isEmpty();
+        held.requireEnough(new Proposal(NEXT, 0, false), false);
     }
 
     @Test

@@ -5,11 +5,11 @@ import io.concordat.engine.disk.SnapshotFolder;
 import java.io.IOException;
 
 /** Writes the small files beside the snapshots. */
-final class SmallFiles {
+public final class SmallFiles {
     private SmallFiles() {}
 
     /** Durable when it returns. A crash leaves the old content or the new one. */
-    static void replace(SnapshotFolder folder, String file, Bytes content) throws IOException {
+    public static void replace(SnapshotFolder folder, String file, Bytes content) throws IOException {
         String next = file + ".next";
         folder.writeFromReserve(next, content);
         folder.sync(next);

@@ -84,7 +84,7 @@ public final class NodeAdministration {
                     forAdministrators(
                             answer,
                             () -> CompletableFuture.completedFuture(
-                                    consent.approvals().encode()));
+                                    consent.approvals(frame.payloadLength() > 0).encode()));
                 case NodeOperations.APPROVED -> {
                     Hash digest = digestIn(frame);
                     forAdministrators(
