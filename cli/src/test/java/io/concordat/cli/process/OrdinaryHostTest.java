@@ -165,4 +165,17 @@ class OrdinaryHostTest {
                 home.resolve("ask"), PROGRAM + " lock tty" + OPTIONS + "-- sh -c 'echo password: > /dev/tty'");
         assertThat(shell.run("script -qec 'sh ask' /dev/null").exits(0).out()).contains("password:");
     }
+
+    @Test
+    @Tag("nightly")
+    @EnabledOnOs(OS.LINUX)
+    void statusFitsATerminalUnlessItIsAskedForAllColumns() throws Exception {
+        Files.writeString(home.resolve("look"), "NO_COLOR=1 " + PROGRAM + " status" + OPTIONS + "$1");
+
+        assertThat(shell.run("script -qec 'sh look' /dev/null").exits(0).out().lines())
+                .anyMatch(line -> line.contains("leader"))
+                .allMatch(line -> line.length() <= 100);
+        assertThat(shell.run("script -qec 'sh look --wide' /dev/null").exits(0).out())
+                .contains("  cpuSeconds  ");
+    }
 }
