@@ -132,6 +132,9 @@ class ChangedCodeTest {
         assertThat(cluster.await(error))
                 .contains("node 1", "reported states-differ", "acknowledged results would change", "concordat status")
                 .doesNotContain("replay.accept");
+        assertThat(cluster.await(caller.query(Bytes.EMPTY, Duration.ofSeconds(8)))
+                        .toString())
+                .contains("reported states-differ");
         caller.close();
         crashAndDeploy(false);
         allServe(TOLD);
