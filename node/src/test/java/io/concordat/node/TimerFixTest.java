@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A timer keeps throwing, and its fix is a new version. No stop saves a state, so each start executes the log again. */
+/** A timer keeps throwing, and its fix is a new version. No stop saves a state, so each start replays the log. */
 @Tag("slow")
 class TimerFixTest {
     @TempDir

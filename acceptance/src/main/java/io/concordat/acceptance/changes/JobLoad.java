@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Adds jobs to the tutorial's queue until the file {@code over} appears, and then takes them all. It prints a line for each
+ * Adds jobs to the tutorial's queue until the file {@code over} appears, and then takes them all. It prints each
  * reply, and fails if a command gets none. The tutorial is a project of its own, so its records are repeated here.
  */
 public final class JobLoad {

@@ -12,8 +12,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
- * What the members of a silent group have lately said about themselves, so that a timeout can name its cause. It is only
- * quoted, and decides nothing. Confined to the client's loop.
+ * What the members of a silent group have lately said about themselves, so that a timeout can name its cause. It is
+ * only quoted, and decides nothing. Confined to the client's loop.
  */
 public final class ReportedConditions {
     /** Causes before their effects. A missing quorum is left out, because the error says that itself. */

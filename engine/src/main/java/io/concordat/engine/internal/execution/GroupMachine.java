@@ -78,7 +78,7 @@ public final class GroupMachine {
     private boolean broken;
     /** The machine's last answer, so that it is not called between batches. Due until it is asked. */
     private long userDeadline;
-    /** Since when a failure of the machine holds up its timers, in cluster time; {@link Long#MAX_VALUE} if none does. */
+    /** Since when a failure of the machine holds up its timers, in cluster time; else {@link Long#MAX_VALUE}. */
     private long heldUpSince = Long.MAX_VALUE;
 
     /**

@@ -269,9 +269,9 @@ public final class MachineCalls {
         long times = count("undecodable");
         if (Long.bitCount(times) == 1) {
             LOG.warn(
-                    "group {}: a command at index {} cannot be decoded, and has no effect: {} (this has happened {} times"
-                            + " before). If earlier code has executed it, go back to that code: see \"Change a record"
-                            + " later\" in docs/use/typed-commands.md. Otherwise correct its sender.",
+                    "group {}: a command at index {} cannot be decoded, and has no effect: {} (this has happened"
+                            + " {} times before). If earlier code has executed it, go back to that code: see \"Change a"
+                            + " record later\" in docs/use/typed-commands.md. Otherwise correct its sender.",
                     group,
                     index,
                     shown,
