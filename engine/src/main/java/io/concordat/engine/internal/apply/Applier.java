@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.apply;
 
+import io.concordat.api.Condition;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
@@ -15,6 +16,9 @@ import io.concordat.engine.internal.context.GroupCounters;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.context.Trust.Agreement;
+import io.concordat.engine.internal.context.Trust.Replay;
+import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.engine.internal.execution.ChangeJudge;
 import io.concordat.engine.internal.execution.EpochEnd;
@@ -168,13 +172,17 @@ public final class Applier {
         if (changes != null) {
             changes.wasRepairedAt(standing.repairedAt());
         }
-        calls.settleUnless(standing::withholds);
+        calls.settleUnless(() -> !standing.allows(Use.ANSWER));
         GroupMachine first = carried == null ? open(restored) : carry(carried);
         this.machine = first;
         if (carried == null) {
             replay.replaced();
             replay.begins(first.appliedIndex());
+        } else {
+            standing.replayEnded();
         }
+        // A dispute is between the voters of one epoch, but a reported difference lasts until the next comparison.
+        standing.compared(context.conditions().holds(Condition.STATES_DIFFER) ? Agreement.SUSPECTED : Agreement.AGREED);
         SnapshotMark known = ReplicaStart.protocolSnapshot(start.log(), restored);
         if (restored != null && (known == null || known.index() < first.appliedIndex())) {
             skipped = known == null ? LogTail.EMPTY : known.id().position();
@@ -189,7 +197,7 @@ public final class Applier {
         this.metrics = first.metrics();
         this.room = new RoomWatch(name, first.useOfGroup(), first.useOfFullestClients(), metrics);
         this.applied = first.appliedIndex();
-        StaleAnswers answers = new StaleAnswers(context, divergence, calls, () -> stopped ? null : machine);
+        StaleAnswers answers = new StaleAnswers(context, calls, () -> stopped ? null : machine);
         context.parts().localReads.attach(answers, applied, context.limits());
         loop.schedule(REFRESH_NANOS, guarded(this::refresh));
     }
@@ -261,7 +269,7 @@ public final class Applier {
                         machine().keyedStore(),
                         context.parts().node.now());
         room.refresh(machine().useOfGroup(), machine().useOfFullestClients(), metrics);
-        boolean idle = !standing.quarantined()
+        boolean idle = standing.allows(Use.SIGN)
                 && samples.tick(applied)
                 && metrics.equals(before)
                 && context.parts().sleeps();
@@ -298,7 +306,7 @@ public final class Applier {
     public void sampleHash() {
         if (divergence.hashesWanted()) {
             onLoop(() -> {
-                if (!standing.quarantined()) {
+                if (standing.allows(Use.SIGN)) {
                     hashSamples.tick(applied);
                 }
             });
@@ -480,7 +488,9 @@ public final class Applier {
             } else {
                 long began = clock.monotonicNanos();
                 queries.answerAt(
-                        standing.replaying() || index > applied ? Math.max(index, replay.pendingUntil()) : index,
+                        standing.replay() == Replay.RUNNING || index > applied
+                                ? Math.max(index, replay.pendingUntil())
+                                : index,
                         reads,
                         machine());
                 inline.ran(index <= applied ? reads.size() : 0, began);
@@ -550,7 +560,7 @@ public final class Applier {
             CachedReply reply = machine().reply(session, number);
             ExecutedRuns.Run run = context.parts().runs.with(session, number);
             then.accept(
-                    reply == null || run == null || standing.withholds()
+                    reply == null || run == null || !standing.allows(Use.ANSWER)
                             ? null
                             : new Executed(run.index(), run.bundle(), reply));
         });
@@ -599,7 +609,7 @@ public final class Applier {
         replies.emitted(done.events(), machine());
         snapshots.executed(entry, machine());
         checkReplay(entry);
-        if (!standing.quarantined()) {
+        if (standing.allows(Use.SIGN)) {
             divergence.keyed.own(done.index(), machine().fingerprint());
             samples.executed(done.index(), done.effectiveNanos(), true);
             hashSamples.executed(done.index(), done.effectiveNanos(), divergence.hashesWanted());
@@ -628,7 +638,7 @@ public final class Applier {
         noteEnd();
         queries.reached(machine());
         awaited.reached(applied, this::freeze);
-        if (!standing.replaying()) {
+        if (standing.replay() != Replay.RUNNING) {
             context.parts().localReads.reached(index);
         }
     }
@@ -656,7 +666,7 @@ public final class Applier {
                 return; // the next start enters the epoch
             }
             Invariant.check(ended || !keepsState, "the certified last entry has not ended the epoch here");
-            if (!keepsState && standing.outvoted()) {
+            if (!keepsState && standing.needsRepair()) {
                 snapshots.keepAside(machine());
             }
             EndedState state = keepsState ? EndedState.of(machine(), snapshots.last()) : null;

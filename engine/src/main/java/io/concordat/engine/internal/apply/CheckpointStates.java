@@ -1,6 +1,8 @@
 package io.concordat.engine.internal.apply;
 
 import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.context.Trust.Replay;
+import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,15 +29,15 @@ public final class CheckpointStates {
     }
 
     void reached(@Nullable FrozenGroup state, Receiver receiver) {
-        if (state != null && standing.replaying()) {
+        if (state != null && standing.replay() == Replay.RUNNING) {
             held.add(() -> reached(state, receiver));
             return;
         }
-        if (state != null && standing.rewritten()) {
+        if (state != null && standing.replay() == Replay.REWRITTEN) {
             withheldAt = state.index();
             withheld = receiver;
         }
-        receiver.accept(state, !standing.rewritten());
+        receiver.accept(state, standing.allows(Use.SIGN));
     }
 
     void replayEnded() {
@@ -50,6 +52,7 @@ public final class CheckpointStates {
     /** A repair passes {@code index} again. */
     void repeated(long index, Supplier<@Nullable FrozenGroup> state) {
         if (index == withheldAt) {
+            standing.require(Use.SIGN);
             withheldAt = 0;
             withheld.accept(state.get(), true);
         }

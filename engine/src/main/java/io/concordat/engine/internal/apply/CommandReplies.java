@@ -6,12 +6,14 @@ import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ExecutedRuns;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.Sessions.SessionEvents;
 import io.concordat.engine.internal.intake.PendingBundles.Routes;
 import io.concordat.engine.internal.intake.PendingBundles.SessionKey;
 import io.concordat.protocol.Effect;
+import io.concordat.transport.Frame;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -44,7 +46,7 @@ final class CommandReplies {
 
     /** Whether a client waits here for the answer to an ordered query. */
     boolean awaits(Bundle query) {
-        return !standing.withholds() && routes.of(SessionKey.of(query)) != null;
+        return standing.allows(Use.ANSWER) && routes.of(SessionKey.of(query)) != null;
     }
 
     void executed(BundleResult result, long index, GroupMachine machine) {
@@ -55,7 +57,7 @@ final class CommandReplies {
         if (everyMember) {
             numbers.executed(result);
         }
-        if (result.kind() == Bundle.Kind.END && !standing.withholds()) {
+        if (result.kind() == Bundle.Kind.END && standing.allows(Use.ANSWER)) {
             // Before the events of the batch, which grant the locks of these sessions to others.
             routes.reportEnded(frames, machine::hasEnded);
         }
@@ -69,7 +71,7 @@ final class CommandReplies {
 
     /** Answers a late copy of executed commands from the stored replies. Returns whether it could. */
     boolean repeat(Bundle bundle, GroupMachine machine) {
-        BundleResult result = standing.withholds() ? null : machine.storedResult(bundle);
+        BundleResult result = !standing.allows(Use.ANSWER) ? null : machine.storedResult(bundle);
         if (result != null) {
             reply(result, machine.appliedIndex(), machine);
         }
@@ -85,11 +87,11 @@ final class CommandReplies {
 
     private void reply(BundleResult result, long index, GroupMachine machine) {
         Routes.Route route = routes.of(new SessionKey(result.session(), result.clientKey()));
-        if (route == null || standing.withholds()) {
+        if (route == null || !standing.allows(Use.ANSWER)) {
             return;
         }
         for (BundleResult part : result.parts(mostBytes)) {
-            route.connection().send(frames.replies(part, index, role.get().leader()));
+            send(route, frames.replies(part, index, role.get().leader()));
         }
         if (sendsEvents() && result.error() == null) {
             greet(route, result.session(), machine);
@@ -104,20 +106,25 @@ final class CommandReplies {
     private void greet(Routes.Route route, Bytes session, GroupMachine machine) {
         if (route.greet(frames.namedEpoch())) {
             for (SessionEvents events : machine.unacknowledgedEvents(session)) {
-                route.connection().send(frames.events(events));
+                send(route, frames.events(events));
             }
         }
     }
 
     private boolean sendsEvents() {
-        return !standing.withholds() && (everyMember || role.get().role().leads());
+        return standing.allows(Use.ANSWER) && (everyMember || role.get().role().leads());
+    }
+
+    private void send(Routes.Route route, Frame frame) {
+        standing.require(Use.ANSWER);
+        route.connection().send(frame);
     }
 
     private void send(SessionEvents events, GroupMachine machine) {
         Routes.Route route = routes.of(new SessionKey(events.session(), events.clientKey()));
         if (route != null) {
             greet(route, events.session(), machine);
-            route.connection().send(frames.events(events));
+            send(route, frames.events(events));
         }
     }
 }

@@ -7,7 +7,7 @@ import io.concordat.change.Roster;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.engine.internal.context.Conditions;
 import io.concordat.engine.internal.context.Outvoted;
-import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.context.Trust.Agreement;
 import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.runtime.internal.Logs;
 import java.util.Collections;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,7 +67,6 @@ public final class DivergenceWatch {
     private long unconfirmedRounds;
     private long nextError;
     private long nextWarning;
-    private volatile boolean disputed;
     private long askUntil;
     private long hashUntil;
     private volatile boolean hashesWanted;
@@ -184,19 +184,6 @@ public final class DivergenceWatch {
         hashes.ownUnlessReplaced(index, Fingerprint.valueOf(root));
     }
 
-    /**
-     * Whether a running voter differs, and no majority has confirmed the state here. A copy of it would then decide
-     * which state has the majority. Under PBFT no single member is believed anyway. Any thread.
-     */
-    public boolean disputed() {
-        return disputed;
-    }
-
-    /** Whether a program must not rely on the state here. Any thread. */
-    public boolean inDoubt(StateStanding standing) {
-        return standing.outvoted() || disputed || conditions.holds(Condition.STATES_DIFFER);
-    }
-
     /** The state was replaced by that at {@code index}. */
     void restored(long index, long fingerprint) {
         parts().forEach(part -> part.restored(index));
@@ -229,8 +216,11 @@ public final class DivergenceWatch {
         return keyed.newestIndex() + structure.newestIndex();
     }
 
-    /** Once a second, on the replica's loop. {@code inRepair}: {@code StateRepair} reports the condition. */
-    public void round(BiConsumer<Integer, Fingerprint> send, boolean inRepair) {
+    /**
+     * Once a second, on the replica's loop. {@code verdict} gets the result before the condition shows it. There is
+     * none {@code inRepair}, where {@code OutvotedReplica} reports the condition.
+     */
+    public void round(BiConsumer<Integer, Fingerprint> send, boolean inRepair, Consumer<Agreement> verdict) {
         round++;
         requestHashes(send);
         long newest = newest();
@@ -253,13 +243,15 @@ public final class DivergenceWatch {
         calmRounds = newest == newestAtRound && differing.isEmpty() ? calmRounds + 1 : 0;
         newestAtRound = newest;
         unconfirmedRounds = confirmed ? 0 : unconfirmedRounds + 1;
-        disputed = !byzantine && lately && !confirmed;
         if (inRepair) {
             return;
         }
         boolean suspect = byzantine
                 ? differing.size() > FaultModel.BYZANTINE.tolerated(peers.size() + 1)
                 : peers.size() + 1 - differing.size() < majority || unconfirmedRounds > CONFIRMING_ROUNDS;
+        // Under PBFT no single member's snapshot is accepted anyway.
+        boolean disputed = !byzantine && lately && !confirmed;
+        verdict.accept(disputed ? Agreement.DISPUTED : suspect && votes ? Agreement.SUSPECTED : Agreement.AGREED);
         if (suspect && votes) {
             askForHashes();
             alarm(describe(differing));

@@ -4,9 +4,12 @@ import io.concordat.batch.LogEntry;
 import io.concordat.config.Membership;
 import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.apply.WantedSnapshots.Reason;
 import io.concordat.engine.internal.context.EndedState;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.context.Trust.Replay;
+import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineFailure;
@@ -24,6 +27,7 @@ import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +49,7 @@ final class DueSnapshots {
     private final StateStanding standing;
     private final int groupId;
     private final SnapshotSchedule schedule;
+    private final WantedSnapshots wanted;
     private final Loop loop;
     private final long epochBoundary;
 
@@ -62,16 +67,7 @@ final class DueSnapshots {
     final ViewThread views;
     final ReplayDebt debt = new ReplayDebt();
     private LogTail last = LogTail.EMPTY;
-    private long requestedAt;
     private long takenAt;
-    /** The newest snapshot lacks writes that {@code open} has made, so another member must not start from it. */
-    private boolean outdated;
-    /** A snapshot was due while the state was quarantined. */
-    private boolean postponed;
-    /** A snapshot was due while the writer was not ready. */
-    private boolean deferred;
-    /** See {@link #takeAtNextStride}; 0 for none. */
-    private long expectedAt;
 
     private volatile boolean ownStructure;
 
@@ -84,6 +80,7 @@ final class DueSnapshots {
         this.group = context.group().name();
         this.stride = setup.protocol().snapshotStride(setup.settings());
         this.schedule = new SnapshotSchedule(setup.settings(), stride, Pace.NONE);
+        this.wanted = new WantedSnapshots(stride);
         this.views = new ViewThread(context, "snapshot");
         this.writer = new SnapshotWriter(
                 context.store(),
@@ -114,8 +111,8 @@ final class DueSnapshots {
 
     /** The epoch continues from {@code state}, which becomes its base. */
     void carried(EndedState state, boolean changedByOpen) {
-        outdated = changedByOpen;
         last = state.last();
+        wanted.continuesFrom(last.index(), changedByOpen);
         base = state;
         noteLastChange();
         loop.execute(this::writeBase);
@@ -123,7 +120,7 @@ final class DueSnapshots {
 
     private void writeBase() {
         EndedState state = base;
-        if (state != null && !standing.quarantined()) {
+        if (state != null && standing.allows(Use.SNAPSHOT)) {
             ownStructure = state.frozen().own() != null;
             writer.take(state.frozen().guardedBy(views.calls()), state.metadata());
         }
@@ -156,25 +153,34 @@ final class DueSnapshots {
             return; // the next epoch writes this state as its base
         }
         boolean scheduled = count(entry, machine);
-        boolean expected = entry.index() == expectedAt && !standing.outvoted();
-        boolean due = scheduled
-                || expected
-                || (deferred && schedule.endsInterval())
-                || ((outdated || postponed) && entry.index() % stride == 0);
+        Set<Reason> reasons = wanted.at(entry.index(), schedule.endsInterval());
+        boolean requested = reasons.remove(Reason.REQUESTED);
+        if (standing.needsRepair()) {
+            reasons.remove(Reason.QUIET);
+        }
+        boolean due = scheduled || !reasons.isEmpty();
         // A rest would move these away from the index at which the other members take theirs.
-        boolean urgent = expected || (scheduled && schedule.stretched());
-        deferred |= scheduled;
-        boolean requested = entry.index() == requestedAt;
-        if (standing.quarantined()) {
-            postponed |= due;
-            requestedAt += requested && standing.replaying() ? stride : 0;
-            if (requested && standing.rewritten()) {
-                refuse(REWRITTEN);
-            }
+        boolean urgent = reasons.contains(Reason.QUIET) || (scheduled && schedule.stretched());
+        if (scheduled) {
+            wanted.add(Reason.DEFERRED, entry.index());
+        }
+        if (!standing.allows(Use.SNAPSHOT)) {
+            postpone(due, requested);
         } else if (requested && !ready(true)) {
             refuse("the previous snapshot is still being written, or no snapshot can be written at present");
         } else if (requested || (due && used && ready(urgent))) {
             take(machine);
+        }
+    }
+
+    private void postpone(boolean due, boolean requested) {
+        if (due) {
+            wanted.add(Reason.POSTPONED, last.index());
+        }
+        if (requested && standing.replay() == Replay.RUNNING) {
+            wanted.add(Reason.REQUESTED, last.index() + stride);
+        } else if (requested) {
+            refuse(REWRITTEN);
         }
     }
 
@@ -193,7 +199,7 @@ final class DueSnapshots {
 
     /** Takes a snapshot at the next index at which the protocol can use one, if the log gets there. */
     void takeAtNextStride() {
-        expectedAt = (last.index() / stride + 1) * stride;
+        wanted.add(Reason.QUIET, (last.index() / stride + 1) * stride);
     }
 
     /** Takes a snapshot after the entry at {@code index}. */
@@ -201,7 +207,7 @@ final class DueSnapshots {
         if (index <= last.index()) {
             refuse("the requested index has already been executed");
         } else {
-            requestedAt = index;
+            wanted.add(Reason.REQUESTED, index);
         }
     }
 
@@ -211,9 +217,9 @@ final class DueSnapshots {
             refuse(UNUSED);
         } else if (writer.hasStopped()) {
             refuse("the node is stopping");
-        } else if (standing.rewritten()) {
+        } else if (standing.replay() == Replay.REWRITTEN) {
             refuse(REWRITTEN);
-        } else if (standing.replaying()) {
+        } else if (standing.replay() == Replay.RUNNING) {
             return false;
         } else if (last.index() <= epochBoundary) {
             refuse("nothing has been executed yet");
@@ -230,6 +236,7 @@ final class DueSnapshots {
     }
 
     private void take(GroupMachine machine) {
+        standing.require(Use.SNAPSHOT);
         FrozenGroup frozen;
         try {
             frozen = machine.freezeDurably();
@@ -238,10 +245,7 @@ final class DueSnapshots {
             return;
         }
         ownStructure = frozen.own() != null;
-        outdated = false;
-        postponed = false;
-        deferred = false;
-        expectedAt = 0;
+        wanted.taken();
         takenAt = last.index();
         noteLastChange();
         writer.take(frozen.guardedBy(views.calls()), metadata(machine));
@@ -290,6 +294,7 @@ final class DueSnapshots {
     /** Writes {@link SnapshotStore#saved}, unless it would hold nothing new. Returns the error, or null. Blocks. */
     @Nullable
     String save(GroupMachine machine, long markedIndex) {
+        standing.require(Use.SAVE);
         if (!used) {
             return UNUSED;
         }
@@ -334,9 +339,8 @@ final class DueSnapshots {
     }
 
     void restored(Manifest from, boolean changedByOpen) {
-        outdated = changedByOpen;
         last = from.id().position();
-        deferred = false;
+        wanted.continuesFrom(last.index(), changedByOpen);
         schedule.restored(from.pace());
     }
 }

@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.intake.PendingReads;
@@ -78,11 +79,12 @@ final class QueryAnswers {
 
     private void answer(PendingReads.Read query, GroupMachine machine) {
         asked.run();
-        if (standing.outvoted()) {
+        if (standing.needsRepair()) {
             query.answer(
                     noAnswer(query, ErrorCode.NOT_LEADER, "the state of this member differs from that of a quorum"));
             return;
         }
+        standing.require(Use.ANSWER);
         String forbidden = machine.refusalOfQuery(query.from().clientKey(), query.query());
         if (forbidden != null) {
             query.answer(noAnswer(query, ErrorCode.WRONG_IDENTITY, forbidden));

@@ -8,6 +8,8 @@ import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.internal.context.ConfirmedStates;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.context.Trust.Replay;
+import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineFailure;
@@ -24,8 +26,8 @@ import org.slf4j.Logger;
 
 /**
  * Keeps changed code from rewriting history. A restart executes the log again, and must arrive at the fingerprints
- * that a quorum has confirmed, and at the state of the last orderly stop. Until then the state is {@linkplain
- * StateStanding#quarantined quarantined}. If it differs, the saved state replaces it; without one, it stays in
+ * that a quorum has confirmed, and at the state of the last orderly stop. Until then the state is in quarantine:
+ * see {@link Replay}. If it differs, the saved state replaces it; without one, it stays in
  * quarantine. Confined to the applying loop, unless a method says otherwise.
  */
 public final class ReplayCheck {
@@ -76,6 +78,9 @@ public final class ReplayCheck {
         beganAt = saved != null && saved.index() == index ? index : 0;
         long last = Math.max(confirmed.indexOf(context.groupId()), saved == null ? 0 : saved.index());
         until = enabled && last > index ? last : 0;
+        if (until > 0) {
+            standing.replayIsPending();
+        }
     }
 
     /**
@@ -94,16 +99,15 @@ public final class ReplayCheck {
 
     /** The first entry of an epoch holds no command, and is executed even without a quorum. */
     void executes(LogEntry entry) {
-        if (until > 0
-                && !standing.replaying()
+        if (standing.replay() == Replay.PENDING
                 && entry.index() > context.boundary().index() + 1) {
-            quarantine(true);
+            standing.replayRuns();
+            holdChanges(true);
             context.parts().localReads.reached(-1);
         }
     }
 
-    private void quarantine(boolean replaying) {
-        standing.replaying(replaying);
+    private void holdChanges(boolean replaying) {
         if (changes != null) {
             changes.hold(replaying);
         }
@@ -193,7 +197,7 @@ public final class ReplayCheck {
         if (differs) {
             refuseUnlessAccepted(until);
         }
-        if ((differs || resumedAt > 0) && changes != null && !standing.outvoted()) {
+        if ((differs || resumedAt > 0) && changes != null && !standing.needsRepair()) {
             changes.resume(machine.appliedIndex());
         }
         end();
@@ -231,7 +235,8 @@ public final class ReplayCheck {
     }
 
     private void end() {
-        quarantine(false);
+        standing.replayEnded();
+        holdChanges(false);
         until = 0;
     }
 
@@ -248,7 +253,7 @@ public final class ReplayCheck {
 
     /** Whether a later replay may be measured against the present state. Any thread. */
     public boolean trustsState() {
-        return enabled && until == 0 && !divergence.inDoubt(standing);
+        return enabled && standing.allows(Use.SAVE);
     }
 
     /** Why a stop does not save a state that is not trusted. Null if the state of the stop before still suffices. */
@@ -287,7 +292,7 @@ public final class ReplayCheck {
      * with corrected code must not return to it. Any thread.
      */
     public void dropDoubtedState() {
-        if (until == 0 && !needsSaved && !standing.rewritten() && divergence.inDoubt(standing)) {
+        if (standing.replay() == Replay.DONE && !standing.allows(Use.SAVE) && !needsSaved) {
             context.readLoop().execute(() -> {
                 Manifest state = context.store().saved();
                 if (state != null && !allPartsConfirmedFrom(state.index())) {

@@ -5,6 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.context.LocalReads;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.error.ErrorCode;
@@ -17,18 +18,14 @@ final class StaleAnswers implements LocalReads.State {
     private static final Outcome STOPPED = LocalReads.notReady("this member has stopped");
 
     private final StateStanding standing;
-    private final DivergenceWatch divergence;
+
     private final MachineCalls calls;
     private final Supplier<@Nullable GroupMachine> running;
 
     /** {@code running} returns null once the replica has stopped, which may be in the middle of a command. */
-    StaleAnswers(
-            ReplicaContext context,
-            DivergenceWatch divergence,
-            MachineCalls calls,
-            Supplier<@Nullable GroupMachine> running) {
+    StaleAnswers(ReplicaContext context, MachineCalls calls, Supplier<@Nullable GroupMachine> running) {
+
         this.standing = context.parts().standing;
-        this.divergence = divergence;
         this.calls = calls;
         this.running = running;
     }
@@ -46,7 +43,7 @@ final class StaleAnswers implements LocalReads.State {
         if (machine == null) {
             return STOPPED;
         }
-        if (divergence.inDoubt(standing)) {
+        if (!standing.allows(Use.ACT_ALONE)) {
             return LocalReads.notReady("the state of this member differs from that of other members");
         }
         try {

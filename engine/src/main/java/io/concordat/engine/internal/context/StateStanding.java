@@ -7,6 +7,10 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.SnapshotFolder;
+import io.concordat.engine.internal.context.Trust.Agreement;
+import io.concordat.engine.internal.context.Trust.Replay;
+import io.concordat.engine.internal.context.Trust.Use;
+import io.concordat.runtime.Invariant;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -14,9 +18,9 @@ import java.util.List;
 import org.slf4j.Logger;
 
 /**
- * Whether the state of a group at this node can be trusted, and which of its snapshots. It outlasts epochs, and a file
- * beside the snapshots keeps it over restarts. The file is written in the background: after a crash before that write,
- * the members find the difference again. Thread-safe.
+ * Owns the {@link Trust} in the state of a group at this node, and in its snapshots. It outlasts epochs, and a file
+ * beside the snapshots keeps a member outvoted over restarts. The file is written in the background: after a crash
+ * before that write, the members find the difference again. Thread-safe.
  */
 public final class StateStanding {
     private static final Logger LOG = Logs.of(StateStanding.class);
@@ -35,8 +39,7 @@ public final class StateStanding {
     private volatile Facts stored;
     private volatile long repairedAt;
     private volatile long storedRepair;
-    // These two are not stored: such a state never reaches the disk, so a start with the previous code is a cure.
-    private volatile boolean replaying;
+    private volatile Trust trust;
     private volatile long rewrittenAt;
 
     /**
@@ -82,6 +85,7 @@ public final class StateStanding {
             this.facts = unreadable(group, REPAIR_FILE, e, stored);
         }
         this.repairedAt = storedRepair;
+        this.trust = new Trust(Replay.DONE, facts.cleanFrom() == NEVER ? Agreement.OUTVOTED : Agreement.AGREED);
     }
 
     private static long readRepair(SnapshotFolder folder) throws IOException, MalformedException {
@@ -135,43 +139,61 @@ public final class StateStanding {
         }
     }
 
-    /** Whether the state has differed from that of a quorum, and no quorum has confirmed it since. */
-    public boolean outvoted() {
-        return rewritten() || facts.cleanFrom() == NEVER;
+    public boolean allows(Use use) {
+        return trust.allows(use);
     }
 
-    /** Whether the log was executed again, with another result than a quorum had confirmed. Implies outvoted. */
-    public boolean rewritten() {
-        return rewrittenAt > 0;
+    /**
+     * The assertion for the places where something leaves the applying loop. It covers only the replay, because
+     * another loop may change the agreement at any moment.
+     */
+    public void require(Use use) {
+        if (!trust.replayAllows(use)) {
+            throw new Invariant.Violation(trust + " does not allow " + use);
+        }
     }
 
-    public void rewrittenAt(long index) {
+    /** Whether the state differs from that of a quorum, or from what a quorum had confirmed before the start. */
+    public boolean needsRepair() {
+        return !allows(Use.LEAD);
+    }
+
+    public Replay replay() {
+        return trust.replay();
+    }
+
+    public synchronized void replayIsPending() {
+        trust = trust.with(Replay.PENDING);
+    }
+
+    public synchronized void replayRuns() {
+        trust = trust.with(Replay.RUNNING);
+    }
+
+    public synchronized void rewrittenAt(long index) {
         rewrittenAt = index;
+        trust = trust.with(Replay.REWRITTEN);
     }
 
-    /** Whether the log is being executed again, and the result is yet to be compared with the earlier one. */
-    public boolean replaying() {
-        return replaying;
+    /** Nothing is left to compare. A rewritten state stays so until it is {@link #replaced}. */
+    public synchronized void replayEnded() {
+        if (replay() != Replay.REWRITTEN) {
+            trust = trust.with(Replay.DONE);
+        }
     }
 
-    public void replaying(boolean now) {
-        replaying = now;
-    }
-
-    /** Whether the state may have rewritten history, so that no fingerprint, checkpoint or snapshot is made of it. */
-    public boolean quarantined() {
-        return replaying || rewritten();
-    }
-
-    /** Whether clients must get nothing from the state. */
-    public boolean withholds() {
-        return replaying || outvoted();
+    /** The result of comparing fingerprints. An outvoted member stays so until it is {@link #confirmed}. */
+    public synchronized void compared(Agreement found) {
+        if (trust.agreement() != Agreement.OUTVOTED) {
+            trust = trust.with(found);
+        }
     }
 
     /** A snapshot of other members replaces the state. A rewritten one then needs a quorum's confirmation as usual. */
     public synchronized void replaced() {
-        if (rewritten()) {
+        if (replay() == Replay.REWRITTEN) {
             outvoted(new Outvoted(facts.quorum(), rewrittenAt));
+            trust = trust.with(Replay.DONE);
             rewrittenAt = 0;
         }
     }
@@ -198,7 +220,7 @@ public final class StateStanding {
     /** Whether others may get the snapshot at {@code index}. */
     public boolean vouchesFor(long index) {
         Facts now = facts;
-        return !outvoted() && (index >= now.cleanFrom() || index == now.rightBase());
+        return !needsRepair() && (index >= now.cleanFrom() || index == now.rightBase());
     }
 
     /** The voters that have last outvoted this member. */
@@ -208,6 +230,7 @@ public final class StateStanding {
 
     public synchronized void outvoted(Outvoted found) {
         facts = new Facts(Math.max(found.index(), facts.differsAt()), NEVER, facts.rightBase(), found.by());
+        trust = trust.with(Agreement.OUTVOTED);
     }
 
     public synchronized void baseIsRight(long index) {
@@ -222,7 +245,7 @@ public final class StateStanding {
      * @param executed the index of the present state
      */
     public synchronized boolean confirmed(long index, long newestSnapshot, long executed) {
-        boolean current = !quarantined() && outvoted() && index >= facts.differsAt();
+        boolean current = allows(Use.SIGN) && needsRepair() && index >= facts.differsAt();
         if (current) {
             repairedAt = Math.max(repairedAt, executed);
             facts = new Facts(
@@ -230,6 +253,7 @@ public final class StateStanding {
                     Math.max(facts.differsAt(), newestSnapshot + 1),
                     facts.rightBase(),
                     facts.quorum());
+            trust = trust.with(Agreement.AGREED);
         }
         return current;
     }

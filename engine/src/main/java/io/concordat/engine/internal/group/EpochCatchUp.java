@@ -89,7 +89,7 @@ final class EpochCatchUp {
         }
         // A state that differs must not become the base of the next epoch.
         boolean next = replica != null
-                && !parts.standing.outvoted()
+                && !parts.standing.needsRepair()
                 && replica.context.history().epoch() == known.previous(known.epoch());
         if (boundary.index() == 0
                 || (next && replica != null && replica.handed().index() >= boundary.index())) {

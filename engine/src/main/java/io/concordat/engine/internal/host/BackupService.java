@@ -10,6 +10,7 @@ import io.concordat.change.internal.Charters;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.StoredSnapshots;
+import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.GroupRights;
 import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.replica.Replica;
@@ -42,7 +43,7 @@ record BackupService(HostedGroups groups, Bytes key) {
     private CompletableFuture<Bytes> snapshots(int number, Bytes session) throws StartRefused {
         GroupHost group = group(number);
         Replica replica = group.current.get();
-        if (group.parts.standing.outvoted() || (replica != null && replica.applier.divergence.disputed())) {
+        if (!group.parts.standing.allows(Use.SHARE)) {
             throw new StartRefused(
                     ErrorCode.SNAPSHOT_REFUSED,
                     "its state differs from that of other members, and no quorum has confirmed it");

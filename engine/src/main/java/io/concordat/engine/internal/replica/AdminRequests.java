@@ -1,7 +1,9 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.change.internal.Dismissal;
+import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
@@ -36,6 +38,15 @@ final class AdminRequests {
         }
         open.put(++last, requester);
         replica.step(new Event.AdminRequested(last, request));
+    }
+
+    /** For this member's own needs. A voter's protocol chooses the index; a learner has no protocol to ask. */
+    void requestSnapshot(ReplicaContext context, Applier applier) {
+        if (context.votes()) {
+            request(new AdminRequest.TakeSnapshot(), outcome -> {});
+        } else {
+            applier.takeSnapshot();
+        }
     }
 
     /** To {@code node}, 0 for any other. {@code then} runs once another leads or the transfer failed. Any thread. */

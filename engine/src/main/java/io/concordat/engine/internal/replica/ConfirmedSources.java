@@ -4,6 +4,7 @@ import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.context.ConfirmedStates;
 import io.concordat.engine.internal.context.Outvoted;
 import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.snapshot.Fingerprint;
 import java.util.List;
 import java.util.SortedSet;
@@ -30,7 +31,7 @@ final class ConfirmedSources {
     /** Once a second. It begins during the replay, because the peers keep only their recent fingerprints. */
     void ask() {
         long index = confirmed.indexOf(context.groupId());
-        if (index > 0 && context.parts().standing.quarantined()) {
+        if (index > 0 && !context.parts().standing.allows(Use.SIGN)) {
             for (int voter : applier.divergence.voters()) {
                 confirmed
                         .of(context.groupId())

@@ -4,6 +4,7 @@ import io.concordat.batch.LogEntry;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.intake.Batcher;
 import io.concordat.engine.internal.leading.Tenures;
 import io.concordat.protocol.Protocol;
@@ -47,7 +48,7 @@ final class LeaderWork {
 
     private void observe(long term) {
         boolean serves = readiness.leader() == context.self();
-        boolean inDoubt = applier.divergence.inDoubt(context.parts().standing);
+        boolean inDoubt = !context.parts().standing.allows(Use.ACT_ALONE);
         tenures.observe(epoch, new Tenures.Standing(term, protocol.leadsFrom(), serves, inDoubt, applier.applied()));
     }
 

@@ -8,6 +8,8 @@ import io.concordat.engine.internal.context.Outvoted;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.context.Trust.Replay;
+import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Protocol;
@@ -64,7 +66,7 @@ final class OutvotedReplica {
         this.standing = context.parts().standing;
         this.base = new BaseComparison(context);
         this.sources = new ConfirmedSources(context, applier);
-        if (standing.outvoted()) {
+        if (standing.needsRepair()) {
             withdraw();
             LOG.warn(
                     "group {}: the state here has differed from that of a quorum at index {}. This member answers no"
@@ -80,7 +82,7 @@ final class OutvotedReplica {
         if (found == null) {
             return;
         }
-        boolean news = !standing.outvoted();
+        boolean news = !standing.needsRepair();
         standing.outvoted(found);
         repair.differs();
         if (news) {
@@ -109,7 +111,7 @@ final class OutvotedReplica {
             disprovedAt = disprovedAt > repair.replacedAt() ? disprovedAt : seenDisproof;
         }
         Outvoted compared = applier.divergence.outvoted();
-        if (standing.quarantined()) {
+        if (!standing.allows(Use.SIGN)) {
             return null;
         }
         return compared == null && disprovedAt > repair.replacedAt()
@@ -164,24 +166,25 @@ final class OutvotedReplica {
     void round() {
         rounds++;
         sources.ask();
-        if (standing.rewritten()) {
+        if (standing.replay() == Replay.REWRITTEN) {
             repairRewritten();
             return;
         }
-        boolean before = standing.outvoted();
+        boolean before = standing.needsRepair();
         check();
         leaderless = before && protocol.servingLeader() == 0 ? leaderless + 1 : 0;
-        protocol.avoidLeading(standing.outvoted() && leaderless < LEADERLESS_ROUNDS);
+        protocol.avoidLeading(!standing.allows(Use.LEAD) && leaderless < LEADERLESS_ROUNDS);
         long differsAt = standing.differsAt();
-        boolean seemsRight = standing.outvoted() && !repair.replacing() && applier.divergence.confirmedFrom(differsAt);
+        boolean seemsRight =
+                standing.needsRepair() && !repair.replacing() && applier.divergence.confirmedFrom(differsAt);
         unproved = seemsRight && !proved() ? unproved + 1 : 0;
         if (unproved > 0) {
             applier.divergence.askForHashes();
         }
-        if (standing.outvoted()) {
+        if (standing.needsRepair()) {
             base.ask(applier.divergence.voters());
         }
-        if (!standing.outvoted()) {
+        if (!standing.needsRepair()) {
             context.conditions().clear(Condition.REPAIRING);
             replaceOldSnapshot();
         } else if (seemsRight && unproved == 0) {
@@ -230,7 +233,7 @@ final class OutvotedReplica {
     }
 
     private void returned() {
-        if (!standing.outvoted()) {
+        if (!standing.needsRepair()) {
             LOG.info(
                     "group {}: a quorum has confirmed the state here, and this member serves again",
                     context.group().name());
@@ -248,11 +251,7 @@ final class OutvotedReplica {
         if (repair.markedIndex() < cleanFrom
                 && applier.applied() >= cleanFrom
                 && context.parts().repairPauses.snapshots.take(context.now())) {
-            if (context.votes()) {
-                admin.request(new AdminRequest.TakeSnapshot(), outcome -> {});
-            } else {
-                applier.takeSnapshot();
-            }
+            admin.requestSnapshot(context, applier);
         }
     }
 }

@@ -3,7 +3,7 @@ package io.concordat.engine.internal.replica;
 import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.apply.ReplayDebt;
 import io.concordat.engine.internal.context.ReplicaContext;
-import io.concordat.protocol.AdminRequest;
+import io.concordat.engine.internal.context.Trust.Use;
 
 /**
  * Takes the snapshot that a group {@linkplain ReplayDebt owes} once it has become quiet, because the next due index may
@@ -61,22 +61,12 @@ final class QuietSnapshot {
             applier.takeSnapshotAtNextStride();
         } else if (quietSeconds == requestAt) {
             requestAt = Long.MAX_VALUE;
-            request();
+            admin.requestSnapshot(context, applier);
         }
     }
 
     /** A snapshot of a state that differs would keep corrected code from removing the difference. */
     private boolean confirmed() {
-        return applier.replay.pendingUntil() == 0
-                && !applier.divergence.inDoubt(context.parts().standing)
-                && applier.divergence.confirmedFrom(applier.debt.owedAt());
-    }
-
-    private void request() {
-        if (context.votes()) {
-            admin.request(new AdminRequest.TakeSnapshot(), outcome -> {});
-        } else {
-            applier.takeSnapshot();
-        }
+        return context.parts().standing.allows(Use.SAVE) && applier.divergence.confirmedFrom(applier.debt.owedAt());
     }
 }

@@ -65,7 +65,7 @@ final class StateExchange {
     /** Once a second, on the loop. */
     void compare() {
         outvoted.round();
-        divergence.round(peers::send, standing.outvoted());
+        divergence.round(peers::send, standing.needsRepair(), standing::compared);
         repair.applier.sampleHash();
         repair.applier.replay.dropDoubtedState();
         compared();
@@ -84,7 +84,7 @@ final class StateExchange {
                     new SnapshotMessage.Taken(mark.index(), mark.id().root());
             replica.post(() -> {
                 // An outvoted member must not dispute the state of the others.
-                if (!standing.outvoted()) {
+                if (!standing.needsRepair()) {
                     divergence.others().forEach(member -> peers.send(member, taken));
                 }
             });

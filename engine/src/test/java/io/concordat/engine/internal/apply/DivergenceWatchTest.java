@@ -12,6 +12,7 @@ import io.concordat.config.Limits;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.engine.internal.context.Conditions;
 import io.concordat.engine.internal.context.Outvoted;
+import io.concordat.engine.internal.context.Trust.Agreement;
 import io.concordat.engine.internal.epoch.EpochCodec;
 import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.engine.internal.snapshot.SnapshotMessage.Absent;
@@ -20,7 +21,9 @@ import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -32,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DivergenceWatchTest {
     private final List<DivergenceWatch> members = new ArrayList<>();
     private final List<Conditions> conditions = new ArrayList<>();
+    private final Map<Integer, Agreement> verdicts = new TreeMap<>();
 
     private void group(int size, boolean byzantine) {
         Roster roster = new Roster(
@@ -75,7 +79,10 @@ class DivergenceWatchTest {
         for (int i = 0; i < rounds * members.size(); i++) {
             int from = i % members.size();
             members.get(from)
-                    .round((to, own) -> members.get(to - 1).received(from + 1, (Fingerprint) sent(own)), false);
+                    .round(
+                            (to, own) -> members.get(to - 1).received(from + 1, (Fingerprint) sent(own)),
+                            false,
+                            verdict -> verdicts.put(from, verdict));
         }
         return conditions.stream()
                 .map(c -> c.holds(Condition.STATES_DIFFER) ? "!" : ".")
@@ -149,11 +156,11 @@ class DivergenceWatchTest {
         group(3, false);
         executed(1, "ab-");
         after(2);
-        assertThat(marked(DivergenceWatch::disputed)).isEqualTo("!!.");
+        assertThat(verdicts.values()).containsExactly(Agreement.DISPUTED, Agreement.DISPUTED, Agreement.AGREED);
         for (int round = 0; round < 6; round++) {
-            members.get(0).round((to, own) -> {}, false);
+            members.get(0).round((to, own) -> {}, false, verdict -> verdicts.put(0, verdict));
         }
-        assertThat(members.get(0).disputed()).isFalse();
+        assertThat(verdicts.get(0)).isEqualTo(Agreement.SUSPECTED);
     }
 
     @Test
