@@ -98,7 +98,8 @@ public final class StateSaving {
                         group -> replica(group).anyMatch(Replica::owesLongReplay))
                 .flatMap(urgent -> groups.all().stream().filter(urgent))
                 .distinct()
-                .filter(group -> !group.conditions().holds(Condition.REMOVED))
+                // The error of a failed node names its own cure.
+                .filter(group -> Stream.of(Condition.REMOVED, Condition.FAILED).noneMatch(group.conditions()::holds))
                 .toList();
     }
 
@@ -128,8 +129,8 @@ public final class StateSaving {
                 .collect(Collectors.groupingBy(unsaved::get, TreeMap::new, Collectors.toList()))
                 .forEach((reason, names) -> LOG.warn(
                         "This stop has not saved the state of the groups {}, because {}. The next start executes their"
-                                + " logs again, so changed code could change acknowledged results. Start the same"
-                                + " code, or give the changed code a new version() (docs/use/machine-failures.md).",
+                                + " logs again, so changed code could change acknowledged results. Deploy changed"
+                                + " code only as a new version() (docs/use/machine-failures.md).",
                         names,
                         reason));
     }
