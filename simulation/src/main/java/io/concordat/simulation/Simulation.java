@@ -17,6 +17,7 @@ import io.concordat.simulation.internal.plan.HandoverStep;
 import io.concordat.simulation.internal.plan.SeededCpu;
 import io.concordat.simulation.internal.plan.SeededGrey;
 import io.concordat.simulation.internal.plan.SeededMix;
+import io.concordat.simulation.internal.plan.SeededStops;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import io.concordat.simulation.internal.plan.Stops;
 import io.concordat.simulation.internal.shrinking.Shrinker;
@@ -351,7 +352,7 @@ public final class Simulation {
     /** With other clients, for tests of the invariants. */
     SimulationResult run(long seed, Supplier<ClientBehaviour> behaviours) {
         Supplier<SimulationResult> run = () -> new SimulationRun(
-                        SeededMix.of(SeededCpu.of(SeededGrey.of(Stops.of(plan, seed), seed), seed), seed),
+                        SeededMix.of(SeededCpu.of(SeededGrey.of(SeededStops.of(plan, seed), seed), seed), seed),
                         seed,
                         behaviours)
                 .run();
