@@ -168,6 +168,12 @@ class RecordFormatsTest {
     }
 
     @Test
+    void aFileWithOtherSeparatorsDoesNotPassAsNew() {
+        file = List.of("version 1;map 'm';(value);Long");
+        assertThatThrownBy(() -> check(1, values(String.class))).hasMessageContaining("cannot be read");
+    }
+
+    @Test
     void aRenamedMapFails() {
         failsInEveryVersion(values(Item.class), new OpenedMap("n", Codec.UTF8, RecordCodec.of(Item.class)), "map 'm'");
     }

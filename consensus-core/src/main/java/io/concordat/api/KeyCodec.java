@@ -38,8 +38,8 @@ public interface KeyCodec<K> extends Codec<K> {
     };
 
     /**
-     * Whether the UTF-8 bytes of a text can be compared with these keys, as in {@link KeyRange#after(String)}. If not, a
-     * map reports such a range as a mistake.
+     * Whether the UTF-8 bytes of a text can be compared with these keys, as in {@link KeyRange#after(String)}. If not,
+     * a map reports such a range as a mistake.
      */
     default boolean acceptsTextBounds() {
         return true;

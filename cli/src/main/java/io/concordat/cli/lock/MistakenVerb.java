@@ -19,11 +19,11 @@ import picocli.CommandLine;
 final class MistakenVerb {
     /** What other programs, and the other commands of this one, call their actions. */
     private static final Set<String> VERBS = Set.of(
-            ("add break cancel check clear create del delete describe drop exec expire extend force free get help"
-                            + " held hold holder holders inspect keepalive kill list lock owner peek query refresh remove"
-                            + " reset revoke rm set show start stat state status steal stop take test try trylock unlock"
-                            + " view wait waiters watch who with")
-                    .split(" ", -1));
+            """
+            add break cancel check clear create del delete describe drop exec expire extend force free get held help
+            hold holder holders inspect keepalive kill list lock owner peek query refresh remove reset revoke rm set
+            show start stat state status steal stop take test try trylock unlock view wait waiters watch who with"""
+                    .split("\\s+", -1));
 
     private MistakenVerb() {}
 

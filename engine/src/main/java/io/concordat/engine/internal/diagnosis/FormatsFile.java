@@ -50,6 +50,15 @@ final class FormatsFile {
         return text;
     }
 
+    /** The first line of a format whose separators were changed. Its version would look new, and pass unchecked. */
+    Optional<String> damagedLine() {
+        return text.stream()
+                .map(String::strip)
+                .filter(line -> line.matches("(?!#|accept ).*\\((value|layout)\\).*")
+                        && Line.parse(line).isEmpty())
+                .findFirst();
+    }
+
     boolean hasLine(String line) {
         return text.stream().anyMatch(each -> each.strip().equals(line));
     }
@@ -72,8 +81,8 @@ final class FormatsFile {
     }
 
     /**
-     * The formats of the newest version before this one. Parts are left out where lines may mix several types: for a map
-     * with several codecs, and for namesakes in the first notation, which the {@code present} formats reveal.
+     * The formats of the newest version before this one. Parts are left out where lines may mix several types: for a
+     * map with several codecs, and for namesakes in the first notation, which the {@code present} formats reveal.
      */
     List<StoredFormat> before(String version, Collection<StoredFormat> present) {
         List<Line> previous = lines().map(Line::version)

@@ -89,6 +89,7 @@ public final class RecordFormats {
     /** A version may give up a map. But if a new map has the same format, it probably expects the old entries. */
     private static boolean isRenamed(StoredFormat map, Collection<StoredFormat> previous, Set<StoredFormat> formats) {
         return map.isOfValues()
+                && !map.parts().isEmpty()
                 && formats.stream()
                         .anyMatch(each -> each.isOfValues()
                                 && sameSubject(each, previous).isEmpty()
@@ -109,6 +110,8 @@ public final class RecordFormats {
     public synchronized List<String> compare(List<String> recorded, Codec.@Nullable Pair<?, ?> codec) {
         FormatsFile file = new FormatsFile(recorded);
         List<String> found = new ArrayList<>(mistakes);
+        file.damagedLine()
+                .ifPresent(line -> found.add("Restore the file of formats. This line cannot be read: " + line));
         found.addAll(unacceptedLosses(file));
         versions.forEach((version, maps) -> {
             List<StoredFormat> formats = new ArrayList<>(maps);

@@ -231,8 +231,8 @@ public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
         if (!address.equals(given)) {
             LoggerFactory.getLogger(NodeDirectory.class)
                     .warn(
-                            "This node was given the address {}, but its cluster has it at {}. It uses that address until"
-                                    + " it is moved, with `concordat member move` or in addresses.toml.",
+                            "This node was given the address {}, but its cluster has it at {}. It uses that address"
+                                    + " until it is moved, with `concordat member move` or in addresses.toml.",
                             given,
                             address);
         }
