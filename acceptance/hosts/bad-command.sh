@@ -10,9 +10,9 @@ spare_few_cores && export JDK_JAVA_OPTIONS="-XX:TieredStopAtLevel=1 -XX:+UseSeri
 
 expect "the archive unpacks" unpack
 for protocol in ${PROTOCOL:-raft pbft}; do
-  sed "s/^PROTOCOL=raft$/PROTOCOL=$protocol/" "$WORK/docs/operate/inspect.md" > "$WORK/page.md"
+  sed "s/^PROTOCOL=raft$/PROTOCOL=$protocol/" "$WORK/"docs/operate/inspect.md > "$WORK/page"
   out=$STATE/$protocol
-  expect "$protocol: the commands succeed" step "$protocol" follow "$WORK/page.md"
+  expect "$protocol: the commands succeed" step "$protocol" follow "$WORK/page"
   expect "$protocol: the log names the command and its caller" grep -q 'payroll.*"account":"alice","amount":-100' "$out"
   expect "$protocol: the earlier state has the balance" grep -q 'key="alice".value=100$' "$out"
   expect "$protocol: the recovered member has it too" grep -qx 100 <(sed -n '/^recovered /,$p' "$out")

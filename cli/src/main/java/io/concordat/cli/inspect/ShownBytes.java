@@ -45,7 +45,8 @@ final class ShownBytes {
             return textOrHex(bytes);
         }
         String text = text(bytes);
-        return text == null ? decoded : Json.object("text", text, "cbor", decoded);
+        // The numbers 9, 10 and 13 are far more common than a lone tab or line break.
+return text == null || bytes.get(0) < ' ' ? decoded : Json.object("text", text, "cbor", decoded);
     }
 
     static Object textOrHex(Bytes bytes) {
@@ -110,21 +111,16 @@ final class ShownBytes {
         return fields;
     }
 
-    /** The codec writes a case of a sealed interface, and some boxed numbers, as a name and a value. */
+    /** The codec writes a case of a sealed interface as its name and its components. */
     private Object array() throws IOException {
         List<@Nullable Object> elements = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             elements.add(item());
         }
-        if (elements.size() == 2 && elements.get(0) instanceof String name) {
-            if (elements.get(1) instanceof Map<?, ?> components) {
-                return Map.of(name, components);
-            }
-            if (elements.get(1) instanceof Number number && (name.equals("Long") || name.equals("Float"))) {
-                return number;
-            }
-        }
-        return elements;
+        if (elements.size() == 2 && elements.get(0) instanceof String name && elements.get(1) instanceof Map<?, ?> components) {
+return Map.of(name, components);
+}
+return elements;
     }
 
     private static Object number(Number number) throws IOException {

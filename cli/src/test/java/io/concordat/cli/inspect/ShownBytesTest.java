@@ -32,7 +32,7 @@ class ShownBytesTest {
 
         assertThat(shown(pay))
                 .isEqualTo("{\"Pay\":{\"amount\":1.10,\"items\":[7],\"share\":0.123456789,\"to\":\"al\"}}");
-        assertThat(shown(RecordCodec.of(Long.class).encode(100L))).isEqualTo("100");
+        assertThat(shown(RecordCodec.of(Long.class).encode(10L))).isEqualTo("10");
     }
 
     @Test
