@@ -46,7 +46,7 @@ final class ShownBytes {
         }
         String text = text(bytes);
         // The numbers 9, 10 and 13 are far more common than a lone tab or line break.
-return text == null || bytes.get(0) < ' ' ? decoded : Json.object("text", text, "cbor", decoded);
+        return text == null || bytes.get(0) < ' ' ? decoded : Json.object("text", text, "cbor", decoded);
     }
 
     static Object textOrHex(Bytes bytes) {
@@ -117,10 +117,12 @@ return text == null || bytes.get(0) < ' ' ? decoded : Json.object("text", text, 
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             elements.add(item());
         }
-        if (elements.size() == 2 && elements.get(0) instanceof String name && elements.get(1) instanceof Map<?, ?> components) {
-return Map.of(name, components);
-}
-return elements;
+        if (elements.size() == 2
+                && elements.get(0) instanceof String name
+                && elements.get(1) instanceof Map<?, ?> components) {
+            return Map.of(name, components);
+        }
+        return elements;
     }
 
     private static Object number(Number number) throws IOException {

@@ -57,20 +57,16 @@ final class StateListing implements View.Visitor {
     /** {@code own} and {@code store}: what the machine has outside its keyed state. */
     void finish(boolean own, DurableStore.@Nullable Summary store) {
         printSizes();
-        rows.note(
-                "group " + group.name() + ": this is the state at index " + index + "."
-                        + (printed > 0
-                                ? ""
-                                : seen == 0
-                                        ? " It has no keyed entries."
-                                        : " None of its " + seen + " entries matches.")
-                        + (own
-                                ? " The machine's own structure (freeze) is not shown: only its code can read that."
-                                : "")
-                        + (store == null
-                                ? ""
-                                : " The " + store.bytes()
-                                        + " bytes in the machine's durable store are not shown: query a running member for them."));
+        rows.note("group " + group.name() + ": this is the state at index " + index + "."
+                + (printed > 0
+                        ? ""
+                        : seen == 0 ? " It has no keyed entries." : " None of its " + seen + " entries matches.")
+                + (own ? " The machine's own structure (freeze) is not shown: only its code can read that." : "")
+                + (store == null
+                        ? ""
+                        : " The " + store.bytes()
+                                + " bytes in the machine's durable store are not shown:"
+                                + " query a running member for them."));
     }
 
     private void printSizes() {

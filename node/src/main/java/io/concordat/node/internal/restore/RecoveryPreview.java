@@ -21,11 +21,11 @@ public final class RecoveryPreview {
             describe(logs, MemberLogs.named(logs.configuration(), each.getKey()), each.getValue(), lines);
         }
         if (!until.isEmpty()) {
-            lines.add(
-                    "Other groups keep their later commands. The present keys, revocations, settings and versions stay, and fences do not repeat.");
+            lines.add("Other groups keep their later commands. The present keys, revocations,"
+                    + " settings and versions stay, and fences do not repeat.");
         }
-        lines.add(
-                "All members must be stopped. This one becomes the only member of a new cluster, under Raft. Its old files are kept.");
+        lines.add("All members must be stopped. This one becomes the only member of a new cluster,"
+                + " under Raft. Its old files are kept.");
         return lines;
     }
 
