@@ -4,7 +4,7 @@ import io.concordat.benchmark.load.EmbeddedLedger;
 import io.concordat.benchmark.load.LedgerLoad;
 import io.concordat.benchmark.load.PlainLedger;
 import java.nio.ByteBuffer;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 import org.jgroups.raft.RaftHandle;
 
 /** A program that embeds a member of jgroups-raft. Arguments: its number from 0, the base port, its directory. */
@@ -28,13 +28,13 @@ public final class JgroupsLedger implements EmbeddedLedger {
     }
 
     @Override
-    public Future<Long> add(String account, long amount) throws Exception {
+    public CompletableFuture<Long> add(String account, long amount) throws Exception {
         byte[] request = PlainLedger.request(account, amount);
         return raft.setAsync(request, 0, request.length, null).thenApply(JgroupsLedger::decode);
     }
 
     @Override
-    public Future<Long> balance(String account) throws Exception {
+    public CompletableFuture<Long> balance(String account) throws Exception {
         byte[] request = PlainLedger.request(account, 0);
         return raft.getAsync(request, 0, request.length, null).thenApply(JgroupsLedger::decode);
     }

@@ -14,7 +14,6 @@ import io.concordat.benchmark.load.PlainLedger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 
 /** A program that embeds a member of SOFAJRaft. Arguments: its number from 0, the base port, its directory. */
 public final class JraftLedger implements EmbeddedLedger {
@@ -35,7 +34,8 @@ public final class JraftLedger implements EmbeddedLedger {
     }
 
     @Override
-    public Future<Long> add(String account, long amount) throws IOException, InterruptedException, RemotingException {
+    public CompletableFuture<Long> add(String account, long amount)
+            throws IOException, InterruptedException, RemotingException {
         byte[] request = PlainLedger.request(account, amount);
         CompletableFuture<Long> balance = new CompletableFuture<>();
         // Without the node's lock, for which the call would compete with replication.
@@ -59,7 +59,7 @@ public final class JraftLedger implements EmbeddedLedger {
     }
 
     @Override
-    public Future<Long> balance(String account) {
+    public CompletableFuture<Long> balance(String account) {
         CompletableFuture<Long> balance = new CompletableFuture<>();
         node.readIndex(NO_CONTEXT, new ReadIndexClosure() {
             @Override

@@ -10,7 +10,6 @@ import io.concordat.error.StartRefused;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 
 /**
  * A program that embeds a member of Concordat. Arguments: its directory, and unless {@code concordat init} has written
@@ -55,13 +54,13 @@ public final class ConcordatLedger implements EmbeddedLedger {
     }
 
     @Override
-    public Future<Long> balance(String account) {
+    public CompletableFuture<Long> balance(String account) {
         return ledger.query(new Ledger.Balance(account));
     }
 
     /** Release 0.4 lacks these methods. It still runs this class, because the JVM links a call when it is made. */
     @Override
-    public Future<Long> localBalance(String account) {
+    public CompletableFuture<Long> localBalance(String account) {
         return ledger.queryStale(new Ledger.Balance(account), ledger.position());
     }
 

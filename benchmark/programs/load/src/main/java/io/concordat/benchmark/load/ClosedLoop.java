@@ -1,7 +1,6 @@
 package io.concordat.benchmark.load;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -16,9 +15,7 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /** Keeps a fixed number of commands outstanding: each reply sends the next command. */
-final class ClosedLoop {
-    private static final Duration LONGEST_DRAIN = Duration.ofSeconds(30);
-
+final class ClosedLoop implements RunningLoad {
     /** Threads outlive a turn, as those of a server outlive a request. */
     private static final ExecutorService THREADS = Executors.newCachedThreadPool();
 
@@ -78,13 +75,13 @@ final class ClosedLoop {
         drained.countDown();
     }
 
-    /** The latencies of the commands that have succeeded since the last call, in microseconds. */
-    Histogram latencies() {
+    @Override
+    public Histogram latencies() {
         return micros.getIntervalHistogram();
     }
 
-    /** Waits for the outstanding commands, and returns how many have failed since the start. */
-    int stop() throws IOException, InterruptedException {
+    @Override
+    public int stop() throws IOException, InterruptedException {
         stopping = true;
         if (!drained.await(LONGEST_DRAIN.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new IOException(

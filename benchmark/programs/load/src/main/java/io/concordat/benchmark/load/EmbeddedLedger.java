@@ -1,16 +1,16 @@
 package io.concordat.benchmark.load;
 
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 
 /** A replicated ledger, as the program that embeds one of its members sees it. Calls work at any member. */
 public interface EmbeddedLedger {
-    Future<Long> add(String account, long amount) throws Exception;
+    CompletableFuture<Long> add(String account, long amount) throws Exception;
 
     /** A linearizable read. */
-    Future<Long> balance(String account) throws Exception;
+    CompletableFuture<Long> balance(String account) throws Exception;
 
     /** A read that may be stale, but sees the writes of this program. */
-    default Future<Long> localBalance(String account) {
+    default CompletableFuture<Long> localBalance(String account) {
         throw new UnsupportedOperationException("this library has no local reads");
     }
 

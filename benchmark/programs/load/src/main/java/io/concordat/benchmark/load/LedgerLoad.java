@@ -2,6 +2,7 @@ package io.concordat.benchmark.load;
 
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
@@ -25,16 +26,19 @@ public final class LedgerLoad implements Workload {
     }
 
     @Override
-    public ClosedLoop start(Operation operation, int connections, int outstanding) {
-        ClosedLoop.Call call =
+    public RunningLoad start(Operation operation, int connections, int outstanding) {
+        Callable<CompletableFuture<?>> call =
                 switch (operation) {
-                    case WRITE -> thread -> ledger.add(anyAccount(), 1);
-                    case READ -> thread -> ledger.balance(anyAccount());
-                    case LOCAL_READ -> thread -> ledger.localBalance(anyAccount());
+                    case WRITE, ARRIVING_WRITE -> () -> ledger.add(anyAccount(), 1);
+                    case READ, ARRIVING_READ -> () -> ledger.balance(anyAccount());
+                    case LOCAL_READ -> () -> ledger.localBalance(anyAccount());
                     default -> throw new IllegalArgumentException("a ledger has no operation " + operation);
                 };
+        if (operation.arrives()) {
+            return RandomArrivals.start(outstanding, call);
+        }
         int threads = outstanding <= MOST_THREADS ? outstanding : 1;
-        return ClosedLoop.ofThreads(threads, outstanding / threads, call);
+        return ClosedLoop.ofThreads(threads, outstanding / threads, thread -> call.call());
     }
 
     @Override

@@ -87,7 +87,7 @@ public final class LoadProcess {
 
     private static Histogram onceOnEach(Workload workload, Operation first) throws IOException, InterruptedException {
         int connections = Integer.getInteger(CONNECTIONS, 1);
-        ClosedLoop loop = workload.start(first, connections, connections);
+        RunningLoad loop = workload.start(first, connections, connections);
         if (loop.stop() > 0) {
             throw new IOException("the first commands have failed");
         }
@@ -107,7 +107,7 @@ public final class LoadProcess {
         }
     }
 
-    private static void turn(ClosedLoop loop, int settlingMillis, int measuredMillis, PrintStream answers)
+    private static void turn(RunningLoad loop, int settlingMillis, int measuredMillis, PrintStream answers)
             throws IOException, InterruptedException {
         TimeUnit.MILLISECONDS.sleep(settlingMillis);
         answers.println("begun");

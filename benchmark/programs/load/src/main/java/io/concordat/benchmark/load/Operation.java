@@ -8,6 +8,10 @@ public enum Operation {
     WRITE,
     /** A program reads an account, linearizably. */
     READ,
+    /** As {@link #WRITE}, at random times. */
+    ARRIVING_WRITE,
+    /** As {@link #READ}, at random times. */
+    ARRIVING_READ,
     /** A program reads an account at its own member, without a message. */
     LOCAL_READ,
     /** A program adds to the ledger of a group that it leads, which is one of many. */
@@ -19,6 +23,11 @@ public enum Operation {
 
     /** Whether the reply waits for a sync. */
     public boolean writes() {
-        return this != READ && this != LOCAL_READ;
+        return this != READ && this != ARRIVING_READ && this != LOCAL_READ;
+    }
+
+    /** Whether calls begin at a given rate, without waiting for earlier replies. */
+    public boolean arrives() {
+        return this == ARRIVING_WRITE || this == ARRIVING_READ;
     }
 }

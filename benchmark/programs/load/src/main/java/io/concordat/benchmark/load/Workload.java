@@ -2,7 +2,8 @@ package io.concordat.benchmark.load;
 
 /** The load that one process can put on its system. */
 interface Workload {
-    ClosedLoop start(Operation operation, int connections, int outstanding);
+    /** For an operation that {@link Operation#arrives}, {@code outstanding} is the number per second. */
+    RunningLoad start(Operation operation, int connections, int outstanding);
 
     /** In how many groups this process embeds the member that leads. */
     default long groupsLed() {

@@ -20,7 +20,7 @@ record Plan(
         List<Point> points,
         int warmUps,
         int passes,
-        int syncDelayMillis,
+        Delays delays,
         Duration measured,
         Duration limit) {
     private static final Duration UNLIMITED = Duration.ofDays(365);
@@ -33,7 +33,7 @@ record Plan(
                 pointsOf(suite),
                 number("warm-ups"),
                 number("passes"),
-                number("sync-delay"),
+                new Delays(number("sync-delay"), number("round-trip")),
                 Duration.ofMillis(Math.round(1_000 * Double.parseDouble(text("seconds")))),
                 text("limit").isEmpty() ? UNLIMITED : Duration.ofSeconds(number("limit")));
     }
@@ -49,7 +49,9 @@ record Plan(
                         new Point(Operation.READ, Point.THE_LEADER, 1),
                         new Point(Operation.READ, Point.ALL_MEMBERS, 48),
                         new Point(Operation.LOCAL_READ, Point.THE_LEADER, 1),
-                        new Point(Operation.LOCAL_READ, Point.ALL_MEMBERS, 48));
+                        new Point(Operation.LOCAL_READ, Point.ALL_MEMBERS, 48),
+                        new Point(Operation.ARRIVING_WRITE, Point.THE_LEADER, 300),
+                        new Point(Operation.ARRIVING_READ, Point.THE_LEADER, 300));
             case GROUPS ->
                 List.of(
                         new Point(Operation.GROUP_WRITE, 1, 100),
@@ -75,17 +77,22 @@ record Plan(
         return points;
     }
 
-    /** The points that are measured again with slower syncs; none without a delay. */
+    /** A few hundred calls a second warm nothing up. */
+    List<Point> warmingPoints() {
+        return points.stream().filter(point -> !point.operation().arrives()).toList();
+    }
+
+    /** The points that are measured again with a slower disk or network; none without a delay. */
     List<Point> delayedPoints() {
         return points.stream()
-                .filter(point -> syncDelayMillis > 0 && point.operation().writes())
-                .map(point -> point.withSyncDelay(syncDelayMillis))
+                .filter(point -> delays.affect(point.operation()))
+                .map(point -> point.with(delays))
                 .toList();
     }
 
     /** Before the measured time of a turn, so that queues are full and sleeping groups are awake. */
     Duration settling() {
-        return Duration.ofMillis(suite == Suite.GROUPS ? 500 : 200);
+        return Duration.ofMillis(suite == Suite.GROUPS ? 500 : 200).plusMillis(4L * delays.roundTripMillis());
     }
 
     int connections() {

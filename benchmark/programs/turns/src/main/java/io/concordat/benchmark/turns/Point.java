@@ -8,22 +8,26 @@ import java.util.Locale;
  * its load comes from {@link #THE_LEADER} or from {@link #ALL_MEMBERS}. In the suite with many groups, each busy
  * group counts as a connection.
  *
- * @param syncDelayMillis how much longer each sync takes meanwhile
+ * @param outstanding for an operation that {@link Operation#arrives}, the number per second
  */
-record Point(Operation operation, int connections, int outstanding, int syncDelayMillis) {
+record Point(Operation operation, int connections, int outstanding, Delays delays) {
     static final int THE_LEADER = 1;
     static final int ALL_MEMBERS = 0;
 
     Point(Operation operation, int connections, int outstanding) {
-        this(operation, connections, outstanding, 0);
+        this(operation, connections, outstanding, Delays.NONE);
     }
 
-    Point withSyncDelay(int millis) {
-        return new Point(operation, connections, outstanding, millis);
+    Point with(Delays added) {
+        return new Point(operation, connections, outstanding, added);
+    }
+
+    boolean isDelayed() {
+        return !delays.equals(Delays.NONE);
     }
 
     String label() {
-        return syncDelayMillis == 0 ? load() : load() + ", sync +" + syncDelayMillis + " ms";
+        return load() + delays.suffix();
     }
 
     private String load() {
@@ -31,6 +35,8 @@ record Point(Operation operation, int connections, int outstanding, int syncDela
             case COMMAND -> connections == 1 ? number() + " outstanding" : connections + " clients";
             case WRITE -> count(connections == ALL_MEMBERS ? "writing thread" : "write");
             case READ -> count(connections == ALL_MEMBERS ? "reading thread" : "read");
+            case ARRIVING_WRITE -> count("write") + " a second";
+            case ARRIVING_READ -> count("read") + " a second";
             case LOCAL_READ -> count(connections == ALL_MEMBERS ? "locally reading thread" : "local read");
             case GROUP_WRITE -> connections + (connections == 1 ? " busy group" : " busy groups");
             case LOCK -> connections == 1 ? count("thread") + " of one client" : connections + " clients";

@@ -46,7 +46,7 @@ public final class Report {
         line("Medians of " + results.passes() + " passes, after " + results.warmUps() + " to warm up. A ratio compares"
                 + " the rate with that of " + reference + " in the same pass.");
         if (results.delayedPasses() > 0) {
-            line("The loads with slower syncs were measured afterwards, in " + results.delayedPasses() + " passes.");
+            line("The loads with delays were measured afterwards, in " + results.delayedPasses() + " passes.");
         }
         line("During a turn, the other systems took " + number(results.median(Turn::othersPercent), 0)
                 + " % of the cores.");
@@ -59,6 +59,9 @@ public final class Report {
                     .filter(system -> !results.of(system, point).isEmpty())
                     .forEach(system -> row(point, system));
         }
+        if (!results.pointsWithArrivals().isEmpty()) {
+            latencies();
+        }
         line("");
         line("| system | resident memory of a node at the end, MiB | failed commands |");
         line("|---|--:|--:|");
@@ -66,6 +69,27 @@ public final class Report {
             cells(system, number(results.residentMib(system), 0), number((double) results.failed(system), 0));
         }
         return text.toString();
+    }
+
+    private void latencies() {
+        line("");
+        line("| random arrivals | system | per second | median, ms | p99, ms |");
+        line("|---|---|--:|--:|--:|");
+        for (Point point : results.pointsWithArrivals()) {
+            latency(point, LatencyLimit.LABEL, "");
+            for (String system : results.systems()) {
+                latency(point, system, number(results.median(system, point, Turn::rate), 0));
+            }
+        }
+    }
+
+    private void latency(Point point, String system, String rate) {
+        cells(
+                point.label(),
+                system,
+                rate,
+                number(results.median(system, point, Turn::medianMicros) / 1_000, 2),
+                number(results.median(system, point, Turn::p99Micros) / 1_000, 2));
     }
 
     private void row(Point point, String system) {

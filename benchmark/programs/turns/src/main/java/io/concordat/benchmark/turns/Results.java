@@ -17,6 +17,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The results of one run, which need not have reached its end. */
 final class Results {
@@ -82,19 +83,31 @@ final class Results {
     }
 
     List<String> systems() {
-        return List.copyOf(systems);
+        return systems.stream()
+                .filter(system -> !system.equals(LatencyLimit.LABEL))
+                .toList();
     }
 
+    /** Those at which the system sets the rate. */
     List<Point> points() {
-        return turns.stream().map(Turn::point).distinct().toList();
+        return allPoints().filter(point -> !point.operation().arrives()).toList();
+    }
+
+    /** Those at which the rate is given, and only the latency differs. */
+    List<Point> pointsWithArrivals() {
+        return allPoints().filter(point -> point.operation().arrives()).toList();
+    }
+
+    private Stream<Point> allPoints() {
+        return turns.stream().map(Turn::point).distinct();
     }
 
     int passes() {
-        return passesIn(turns.stream().filter(turn -> turn.point().syncDelayMillis() == 0).toList());
+        return passesIn(turns.stream().filter(turn -> !turn.point().isDelayed()).toList());
     }
 
     int delayedPasses() {
-        return passesIn(turns.stream().filter(turn -> turn.point().syncDelayMillis() > 0).toList());
+        return passesIn(turns.stream().filter(turn -> turn.point().isDelayed()).toList());
     }
 
     int warmUps() {

@@ -1,10 +1,7 @@
 package io.concordat.benchmark.turns;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.concordat.benchmark.load.Connection;
 import io.concordat.benchmark.load.GroupsLoad;
-import io.concordat.benchmark.load.Operation;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -98,38 +95,20 @@ final class RunningSystem {
         if (!nodes.stream().allMatch(Process::isAlive)) {
             throw new IOException("a node of " + system.label + " has ended");
         }
-        if (micros.getTotalCount() > 0 && micros.getValueAtPercentile(50) < 1_000L * point.syncDelayMillis()) {
-            throw new IOException(system.label + " answers in less than the delay, so its syncs are not delayed;"
-                    + " measure it without --sync-delay");
+        if (point.operation().writes()
+                && micros.getTotalCount() > 0
+                && micros.getValueAtPercentile(50) < point.delays().leastWriteMicros()) {
+            throw new IOException(system.label + " answers a write in less than the delays, so they do not reach it;"
+                    + " measure it without --sync-delay and --round-trip");
         }
         double commands = Math.max(1, micros.getTotalCount());
-        return line(point, micros, seconds)
+        return Turn.line(system.label, point, micros, seconds)
+                .put("nodes", nodes.size())
                 .put("failed", failed)
                 .put("unknown", 0)
                 .put("clientCpuMicrosPerOp", clientCpu / 1e3 / commands)
                 .put("serverCpuMicrosPerOp", nodesCpu / 1e3 / commands)
                 .put("otherLoadPercent", 100.0 * others / available);
-    }
-
-    private ObjectNode line(Point point, Histogram micros, double seconds) {
-        ObjectNode line = JsonNodeFactory.instance
-                .objectNode()
-                .put("system", system.label)
-                .put("nodes", nodes.size())
-                .put("operation", point.operation().name())
-                .put("sessions", point.connections())
-                .put("outstanding", point.outstanding())
-                .put("syncDelayMillis", point.syncDelayMillis())
-                .put("payloadBytes", point.operation() == Operation.COMMAND ? Connection.PAYLOAD_BYTES : 0)
-                .put("seconds", seconds)
-                .put("completed", micros.getTotalCount())
-                .put("opsPerSecond", micros.getTotalCount() / seconds);
-        line.putObject("latencyMicros")
-                .put("p50", micros.getValueAtPercentile(50))
-                .put("p99", micros.getValueAtPercentile(99))
-                .put("p999", micros.getValueAtPercentile(99.9))
-                .put("max", micros.getMaxValue());
-        return line;
     }
 
     /** Waits until all groups have a leader, and returns the programs that lead any. */

@@ -1,7 +1,11 @@
 package io.concordat.benchmark.turns;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.concordat.benchmark.load.Connection;
 import io.concordat.benchmark.load.Operation;
+import org.HdrHistogram.Histogram;
 
 /**
  * What one turn has measured. A figure that its line lacks is NaN.
@@ -13,11 +17,33 @@ record Turn(
         String system,
         Point point,
         double rate,
+        double medianMicros,
         double p99Micros,
         double nodesMicros,
         double clientMicros,
         double othersPercent,
         long failed) {
+
+    static ObjectNode line(String system, Point point, Histogram micros, double seconds) {
+        ObjectNode line = JsonNodeFactory.instance
+                .objectNode()
+                .put("system", system)
+                .put("operation", point.operation().name())
+                .put("sessions", point.connections())
+                .put("outstanding", point.outstanding())
+                .put("syncDelayMillis", point.delays().syncMillis())
+                .put("roundTripMillis", point.delays().roundTripMillis())
+                .put("payloadBytes", point.operation() == Operation.COMMAND ? Connection.PAYLOAD_BYTES : 0)
+                .put("seconds", seconds)
+                .put("completed", micros.getTotalCount())
+                .put("opsPerSecond", micros.getTotalCount() / seconds);
+        line.putObject("latencyMicros")
+                .put("p50", micros.getValueAtPercentile(50))
+                .put("p99", micros.getValueAtPercentile(99))
+                .put("p999", micros.getValueAtPercentile(99.9))
+                .put("max", micros.getMaxValue());
+        return line;
+    }
 
     static Turn of(JsonNode json) {
         return new Turn(
@@ -26,8 +52,11 @@ record Turn(
                         Operation.valueOf(json.path("operation").asText(Operation.COMMAND.name())),
                         json.required("sessions").asInt(),
                         json.required("outstanding").asInt(),
-                        json.path("syncDelayMillis").asInt()),
+                        new Delays(
+                                json.path("syncDelayMillis").asInt(),
+                                json.path("roundTripMillis").asInt())),
                 json.required("opsPerSecond").asDouble(),
+                json.required("latencyMicros").path("p50").asDouble(Double.NaN),
                 json.required("latencyMicros").required("p99").asDouble(),
                 json.path("serverCpuMicrosPerOp").asDouble(Double.NaN),
                 json.path("clientCpuMicrosPerOp").asDouble(Double.NaN),

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
 
 /**
  * Starts all systems and loads them in short turns, so that a drift of the machine's speed hits all alike. A pass gives
@@ -81,12 +82,12 @@ public final class Turns {
             if (!fits(points, Math.min(half, nanosFor(plan.passes() * allPoints)))) {
                 break;
             }
-            pass("warm-up " + pass, points, true);
+            pass("warm-up " + pass, plan.warmingPoints(), true);
         }
         measure("pass ", points, nanosLeft() / allPoints * delayed.size());
         if (!delayed.isEmpty()) {
-            Files.createFile(Plan.path("delay-switch"));
-            measure("with slower syncs, pass ", delayed, 0);
+            plan.delays().switchOn();
+            measure("with the delays, pass ", delayed, 0);
         }
         for (RunningSystem running : systems) {
             write(line().put("system", running.system.label).put("residentKiB", running.residentKib()));
@@ -143,6 +144,11 @@ public final class Turns {
             Collections.shuffle(shuffled, order);
             for (RunningSystem running : shuffled) {
                 turn(running, point, warmUp);
+            }
+            if (point.operation().arrives()) {
+                Histogram micros = LatencyLimit.measure(point, plan.measured());
+                write(Turn.line(LatencyLimit.LABEL, point, micros, plan.measured().toMillis() / 1e3)
+                        .put("warmUp", warmUp));
             }
         }
         nanosPerPoint = (System.nanoTime() - began) / points.size();
