@@ -101,9 +101,11 @@ public final class ClientContext {
 
     /** As below, on the thread that waits for {@code result} if there is one. */
     public void deliver(CompletableFuture<?> result, Runnable completion) {
-        if (!CallFuture.handToWaiter(result, completion)) {
-            deliver(completion);
-        }
+        loop.onLeaving(() -> {
+            if (!CallFuture.handToWaiter(result, completion)) {
+                deliver(completion);
+            }
+        });
     }
 
     /** Runs callbacks outside the loop. */
