@@ -10,13 +10,14 @@
 ROUNDS=$(scaled 50 25)
 FIGURES={}
 
+program_classpath
 compile_driver speed.StoreChurn
 
 for protocol in ${PROTOCOLS:-raft pbft}; do
   members=$([ "$protocol" = raft ] && echo 3 || echo 4)
   "$CONCORDAT" init "$WORK/$protocol" --nodes "$members" --protocol "$protocol" --base-port "$(free_base_port)" --group shop \
     --set snapshot.every-commands=128 > /dev/null || exit 1
-  step "$protocol" java -Xmx2g ${CONCORDAT_NODE_OPTIONS:-} "${DRIVER[@]}" "$WORK/$protocol" "$members" "$ROUNDS" 2> "$STATE/$protocol.log" \
+  step "$protocol" java -Xmx2g "${DRIVER[@]}" "$WORK/$protocol" "$members" "$ROUNDS" 2> "$STATE/$protocol.log" \
     || { expect "$protocol: every command succeeds, and every view is whole" false; finish "$FIGURES"; }
   FIGURES=$(grep '^{' "$STATE/$protocol" | jq -sc --arg protocol "$protocol" --argjson before "$FIGURES" '
     def mean: add / length | round;

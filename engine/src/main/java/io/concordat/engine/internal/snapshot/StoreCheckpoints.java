@@ -124,8 +124,8 @@ public final class StoreCheckpoints implements StoreKeeper {
                         ErrorCode.WRONG_IDENTITY,
                         "the durable store belongs to " + describe(name) + ", not to " + describe(origin)
                                 + ". Each group of each member needs a store of its own; a restored or recovered"
-                                + " cluster needs empty ones, and so does a member that joins. Stop the node, and correct"
-                                + " the path of the store or move it aside. The store was not changed");
+                                + " cluster needs empty ones, and so does a member that joins. Stop the node, and"
+                                + " correct the path of the store or move it aside. The store was not changed");
             }
         }
         if (names.isEmpty() && summary(found).bytes() > 0) {
