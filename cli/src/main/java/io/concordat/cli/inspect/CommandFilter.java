@@ -4,9 +4,13 @@ import io.concordat.batch.Batch;
 import io.concordat.cli.CommandFailed;
 import io.concordat.node.Json;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options that choose among the commands of a log. A command must match all of them. */
 final class CommandFilter {
@@ -21,10 +25,15 @@ final class CommandFilter {
     @Option(
             names = "--since",
             paramLabel = "TIME",
+            converter = Time.class,
             description = "Only commands that were proposed at or after this time, such as 2030-01-31T14:00:00Z.")
     private Instant since = Instant.MIN;
 
-    @Option(names = "--before", paramLabel = "TIME", description = "Only commands that were proposed before this time.")
+    @Option(
+            names = "--before",
+            paramLabel = "TIME",
+            converter = Time.class,
+            description = "Only commands that were proposed before this time.")
     private Instant before = Instant.MAX;
 
     @Option(
@@ -35,6 +44,18 @@ final class CommandFilter {
 
     @Option(names = "--grep", paramLabel = "TEXT", description = "Only commands whose JSON contains this text.")
     private @Nullable String text;
+
+    static final class Time implements ITypeConverter<Instant> {
+        @Override
+        public Instant convert(String value) {
+            try {
+                return OffsetDateTime.parse(value).toInstant();
+            } catch (DateTimeParseException e) {
+                throw new TypeConversionException(
+                        "'" + value + "' is not a time with a zone, such as 2030-01-31T14:00:00Z");
+            }
+        }
+    }
 
     void validate() {
         if (from < 0 || from > to || !since.isBefore(before)) {

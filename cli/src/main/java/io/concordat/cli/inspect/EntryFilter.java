@@ -1,6 +1,9 @@
 package io.concordat.cli.inspect;
 
+import io.concordat.bytes.Bytes;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -12,7 +15,10 @@ final class EntryFilter {
     @Option(names = "--map", paramLabel = "NAME", description = "Print the entries of this map.")
     private @Nullable String map;
 
-    @Option(names = "--key", paramLabel = "KEY", description = "Print the entries with this key, as text or hex.")
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description = "Print the entries with this key: text, or hex if it is shown as hex.")
     private @Nullable String key;
 
     @Option(
@@ -30,7 +36,18 @@ final class EntryFilter {
     }
 
     boolean admitsKey(Object shown) {
-        String text = String.valueOf(shown instanceof Map<?, ?> binary ? binary.get("hex") : shown);
-        return (key == null || key.equals(text)) && (prefix == null || text.startsWith(prefix));
+        return matches(shown, key, String::equals) && matches(shown, prefix, String::startsWith);
+    }
+
+    /** A binary key may begin with text. A text is never compared as hex, or the prefix 3 would match all digits. */
+    private static boolean matches(Object shown, @Nullable String wanted, BiPredicate<String, String> comparison) {
+        if (wanted == null) {
+            return true;
+        }
+        if (shown instanceof Map<?, ?> binary && binary.get("hex") instanceof String hex) {
+            return comparison.test(hex, wanted.toLowerCase(Locale.ROOT))
+                    || comparison.test(hex, Bytes.utf8(wanted).toHex());
+        }
+        return comparison.test(shown.toString(), wanted);
     }
 }

@@ -4,6 +4,7 @@ import io.concordat.cli.Output;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.cli.internal.ProgressLine;
 import io.concordat.node.Json;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -14,6 +15,7 @@ final class RowStream implements AutoCloseable {
     private static final int BUFFERED_CHARS = 32 << 10;
 
     final ProgressLine progress = new ProgressLine();
+    private final PrintStream out = Output.out();
     private final boolean json;
     private final StringBuilder pending = new StringBuilder();
 
@@ -24,6 +26,8 @@ final class RowStream implements AutoCloseable {
 
     RowStream(boolean json) {
         this.json = json;
+        // What a state machine prints during a replay must not end up among the rows.
+        System.setOut(System.err);
     }
 
     /** As text, tabs separate the {@code columns}. */
@@ -46,15 +50,16 @@ final class RowStream implements AutoCloseable {
     }
 
     private void flush() {
-        progress.aside(() -> Output.out().print(pending));
+        progress.aside(() -> out.print(pending));
         pending.setLength(0);
-        if (Output.closed()) {
+        if (out.checkError()) {
             throw new ReaderGone();
         }
     }
 
     @Override
     public void close() {
+        System.setOut(out);
         progress.close();
         flush();
     }

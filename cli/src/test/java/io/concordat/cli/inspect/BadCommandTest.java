@@ -51,6 +51,7 @@ class BadCommandTest {
         protected Long execute(Add add, Command context) {
             long balance = balances.getOrDefault(add.account(), 0L) + add.amount();
             balances.put(add.account(), balance);
+            System.out.println("a line that belongs in no listing");
             return balance;
         }
 
@@ -97,7 +98,7 @@ class BadCommandTest {
         long grant = (long)
                 run("inspect log ./c/node-1 --grep Acquire -o json").object().get("index");
         String recover = "recover ./c/node-1 --yes" + CODE + " --until main@" + (grant - 1) + " --until ";
-        assertThat(run(recover + "ledger@999").exits(2).err()).contains("out of reach");
+        assertThat(run(recover + "ledger@999").exits(2).err()).contains("group ledger", "out of reach");
         assertThat(run(recover + "leger@2").exits(2).err()).contains("no group 'leger'");
         assertThat(run(recover + "ledger").exits(2).err()).contains("GROUP@INDEX");
         assertThat(run(recover + "ledger@" + before).exits(0).err())
@@ -121,7 +122,7 @@ class BadCommandTest {
                 .set("client.timeout", "60s")
                 .host("ledger", Ledger::new)
                 .start()) {
-            add(node, "\u001b[2J\u009b\n", 5);
+            add(node, "al\u001b[2J\u009b\n", 5);
         }
 
         run("verify ./one").exits(0);
@@ -139,6 +140,11 @@ class BadCommandTest {
         assertThat(run("inspect state ./one -o json").object())
                 .containsEntry("map", "balances")
                 .containsEntry("entries", 1L);
+        assertThat(run("inspect state ./one --prefix al -o json").object()).containsEntry("value", 5L);
+        assertThat(run("inspect state ./one --prefix 616C -o json").object()).containsEntry("value", 5L);
+        assertThat(run("inspect log ./one --since yesterday").exits(2).err())
+                .contains("2030-01-31T14:00:00Z")
+                .doesNotContain("Exception");
     }
 
     private Node start() throws Exception {
