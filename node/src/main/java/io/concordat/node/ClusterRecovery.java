@@ -23,6 +23,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
+import io.concordat.files.EpochsFile;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.code.MachineCatalog;
@@ -129,8 +130,9 @@ public final class ClusterRecovery {
 
     /**
      * Continues {@code group} from its state after the entry {@code index}. Its later commands are dropped without
-     * being executed. Other groups keep theirs, and the present keys, settings and versions stay. A durable store must
-     * be that of this member.
+     * being executed. Other groups keep those that this member has. The newest keys, settings and versions that it
+     * knows stay, so a member that was stopped early needs the file {@code epochs} of one that ran until the end. A
+     * durable store must be that of this member.
      */
     public ClusterRecovery until(String group, long index) {
         until.put(group, index);
@@ -204,6 +206,9 @@ public final class ClusterRecovery {
         try (Disk disk = data.read(first.id(), directory.own().node())) {
             survivor = replay(new MemberLogs(disk, directory.own().node(), first), directory.epochs());
         }
+        if (!until.isEmpty()) {
+            requirePresent(survivor.configuration(), first);
+        }
         // Not refused, because it may be the only member that is left.
         for (String group : survivor.outvoted()) {
             warnings.accept("In group " + group + " the state of this member has differed from that of a quorum, and"
@@ -270,6 +275,22 @@ public final class ClusterRecovery {
         }
         catalog.require(replayed.configuration());
         return replayed;
+    }
+
+    /** A member that was stopped to save its log has missed what followed, such as the revocation of the culprit. */
+    private void requirePresent(Configuration known, ClusterFile first) {
+        Path shared = HomeSwap.clusterDirectory(home, first.id().toHex());
+        if (shared != null && EpochsFile.newest(List.of(shared), first).epoch() > known.epoch()) {
+            throw ConfigRefused.usage(
+                    home + " has missed changes of the cluster, so revoked keys could return; nothing was changed",
+                    "a member that ran until the end, or a copy of " + shared.resolve(EpochsFile.NAME) + " in " + home);
+        }
+        for (String group : until.keySet()) {
+            if (known.group(group).isEmpty()) {
+                throw ConfigRefused.usage(
+                        "the group " + group + " has been removed; nothing was changed", "a restore from a backup");
+            }
+        }
     }
 
     /** The administrator's key may have been lost with the other machines, and the file that is left may be revoked. */

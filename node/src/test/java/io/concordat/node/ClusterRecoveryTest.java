@@ -16,12 +16,14 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
+import io.concordat.node.internal.restore.MemberLogs;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.List;
@@ -108,6 +110,40 @@ class ClusterRecoveryTest {
             }
             assertThatThrownBy(recovery(cluster.home(3))::run).hasMessageContaining("refuse the key");
             assertThat(cluster.file().id()).isEqualTo(id);
+        }
+    }
+
+    @Test
+    void goingBackOnAMemberThatHasMissedChangesDoesNotUndoThem() throws Exception {
+        TicketCluster cluster = TicketCluster.init(home.resolve("c"), "raft", 1);
+        Path early = cluster.directory.resolve("early");
+        try (cluster;
+                ConcordatAdmin admin = cluster.startAll().admin()) {
+            admin.addClient("payroll", false);
+            admin.addGroup("more", List.of("counter"));
+            TicketCluster.add(cluster.client().group("more"), 3);
+        }
+        for (Path file : Volume.walk(cluster.home(1))) {
+            Files.copy(file, early.resolve(cluster.home(1).relativize(file)));
+        }
+        try (cluster;
+                ConcordatAdmin admin = cluster.startAll().admin()) {
+            admin.revokeClient("payroll");
+            admin.removeGroups(List.of("more"));
+        }
+        DurableFiles.deleteTree(cluster.home(1));
+        Path node = Files.move(early, cluster.home(1));
+        Path epochs = cluster.directory.resolve("epochs");
+
+        assertThatThrownBy(toEarliestState(node, "tickets")::run).hasMessageContaining("has missed changes");
+        Files.copy(epochs, node.resolve("epochs"), StandardCopyOption.REPLACE_EXISTING);
+        assertThatThrownBy(toEarliestState(node, "more")::run).hasMessageContaining("more has been removed");
+        toEarliestState(node, "tickets").run();
+
+        try (cluster;
+                ConcordatAdmin admin = cluster.startAll().admin()) {
+            assertThat(admin.configuration().clients())
+                    .noneMatch(client -> client.name().equals("payroll"));
         }
     }
 
@@ -289,6 +325,14 @@ class ClusterRecoveryTest {
 
     private static ClusterRecovery recovery(Path node) {
         return ClusterRecovery.of(node).host("tickets", Tickets::new);
+    }
+
+    private static ClusterRecovery toEarliestState(Path node, String group) throws IOException {
+        long index = MemberLogs.read(
+                node, warning -> {}, logs -> logs.survey(logs.require(MemberLogs.named(logs.configuration(), group)))
+                        .states()
+                        .earliest());
+        return recovery(node).until(group, index);
     }
 
     private static RestoredCluster dyingAfter(int steps, Path node) throws IOException {

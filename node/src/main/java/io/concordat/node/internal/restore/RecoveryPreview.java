@@ -2,6 +2,7 @@ package io.concordat.node.internal.restore;
 
 import io.concordat.batch.Bundle;
 import io.concordat.change.GroupDefinition;
+import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.restore.LogSurvey;
 import io.concordat.engine.internal.snapshot.Manifest;
@@ -23,6 +24,8 @@ public final class RecoveryPreview {
         if (!until.isEmpty()) {
             lines.add("Other groups keep their later commands. The present keys, revocations,"
                     + " settings and versions stay, and fences do not repeat.");
+            lines.add("If the cluster has run on without this member, the commands of all groups since then are lost."
+                    + " So are revocations and other changes, unless you copy the newest file `epochs` here first.");
         }
         lines.add("All members must be stopped. This one becomes the only member of a new cluster,"
                 + " under Raft. Its old files are kept.");
@@ -41,7 +44,11 @@ public final class RecoveryPreview {
                         .sum();
             }
         });
-        survey.requireReach(index);
+        try {
+            survey.requireReach(index);
+        } catch (StorageException e) {
+            throw new StorageException(e.code(), "group " + group.name() + ": " + e.getMessage(), e);
+        }
         lines.add("Group " + group.name() + " continues from index " + index + ". Its log ends at " + survey.last()
                 + ", and " + (commands[0] == 1 ? "1 command" : commands[0] + " commands") + " will be dropped.");
         if (survey.committed() < index) {
