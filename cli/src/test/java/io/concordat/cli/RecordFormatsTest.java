@@ -3,6 +3,7 @@ package io.concordat.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.concordat.api.Codec;
@@ -48,6 +49,25 @@ class RecordFormatsTest {
 
     enum OneSize {
         S
+    }
+
+    enum LowerCase {
+        @JsonProperty("s")
+        S,
+        M
+    }
+
+    enum Aliased {
+        @JsonAlias("S")
+        SMALL,
+        M
+    }
+
+    enum AliasedTwice {
+        @JsonAlias({"S", "s"})
+        SMALL,
+        @JsonAlias("M")
+        MEDIUM
     }
 
     record Shelf(String category, String sku, Size size, int row) {}
@@ -165,6 +185,26 @@ class RecordFormatsTest {
     void whatAnnotationsWriteInsteadIsCompared() {
         failsInEveryVersion(values(First.Id.class), values(Second.Id.class), "Id.(written as)");
         failsInEveryVersion(values(First.Code.class), values(Second.Code.class), "Code.A(written as)");
+    }
+
+    @Test
+    void aConstantThatGetsAnotherStoredNameFails() {
+        assertThatThrownBy(() -> RecordCodec.of(LowerCase.class)
+                        .decode(RecordCodec.of(Size.class).encode(Size.S)))
+                .isInstanceOf(MalformedException.class);
+        failsInEveryVersion(values(Size.class), values(LowerCase.class), "Size.S");
+    }
+
+    @Test
+    void aConstantPassesWhileItsStoredNameIsRead() throws MalformedException {
+        assertThat(RecordCodec.of(AliasedTwice.class)
+                        .decode(RecordCodec.of(Aliased.class).encode(Aliased.M)))
+                .isEqualTo(AliasedTwice.MEDIUM);
+        check(1, values(Size.class), values(Aliased.class), values(AliasedTwice.class));
+        file = List.of();
+        check(1, values(LowerCase.class), values(AliasedTwice.class));
+        file = List.of("version 1 | map 'm' | (value) | LowerCase", "version 1 | map 'm' | LowerCase.S | constant 0");
+        check(2, values(LowerCase.class));
     }
 
     @Test

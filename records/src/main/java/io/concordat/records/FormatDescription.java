@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Lists the components, cases and constants of a type in one version, by their names in the bytes. Thread-safe. */
@@ -74,10 +75,12 @@ final class FormatDescription {
             if (each instanceof Enum<?> constant && !version.lacksConstant(constant)) {
                 add(type, constant.name(), "constant " + position++);
                 if (Classes.hasJacksonAnnotations(type)) {
-                    add(
-                            type,
-                            constant.name() + WRITTEN_AS,
-                            mapper.valueToTree(constant).toString());
+                    String written = mapper.valueToTree(constant).toString();
+                    // In a sealed interface, the name of the enum stands beside it.
+                    if (!written.matches(
+                            "(\\[[^,]*,)?" + Pattern.quote('"' + constant.name() + '"') + "]?")) {
+                        add(type, constant.name() + WRITTEN_AS, written);
+                    }
                 }
             }
         }

@@ -100,6 +100,15 @@ final class FormatsFile {
                             || (hasFirstNotation(lines.get(0).version)
                                     && present.stream()
                                             .anyMatch(each -> each.subject().equals(subject) && each.hasNamesakes()));
+                    if (hasFirstNotation(lines.get(0).version)) {
+                        // It lacks what annotations write instead, so that counts as unchanged.
+                        present.stream()
+                                .filter(each -> each.subject().equals(subject))
+                                .flatMap(each -> each.parts().entrySet().stream())
+                                .filter(part -> part.getKey().endsWith(UnreadParts.WRITTEN_AS)
+                                        && parts.containsKey(part.getKey().replace(UnreadParts.WRITTEN_AS, "")))
+                                .forEach(part -> parts.put(part.getKey(), part.getValue()));
+                    }
                     formats.add(new StoredFormat(subject, mixed ? new TreeMap<>() : parts));
                 });
         return formats;
@@ -151,7 +160,8 @@ final class FormatsFile {
     /** Of merged parts with one name, that notation has only one. */
     private static List<Line> inFirstNotation(List<Line> lines, List<Line> recorded) {
         Map<List<String>, List<Line>> merged = lines.stream()
-                .filter(line -> !line.subject.startsWith(StoredFormat.KEY) && !line.part.endsWith("(written as)"))
+                .filter(line ->
+                        !line.subject.startsWith(StoredFormat.KEY) && !line.part.endsWith(UnreadParts.WRITTEN_AS))
                 .map(line -> recorded.contains(line)
                         ? line
                         : new Line(line.version, line.subject, plain(line.part), plain(line.description)))

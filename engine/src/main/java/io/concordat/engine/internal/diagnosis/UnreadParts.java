@@ -14,6 +14,8 @@ import java.util.stream.Stream;
  * because a new version often has records with other names, and because several records may have equal components.
  */
 final class UnreadParts {
+    static final String WRITTEN_AS = "(written as)";
+
     private static final String ROOT = "(value)";
 
     private final SortedMap<String, String> stored;
@@ -49,7 +51,7 @@ final class UnreadParts {
         if (before.equals("ignored") || now.equals("ignored")) {
             return true;
         }
-        if (before.startsWith("constant ") || now.startsWith("constant ")) {
+        if (isConstant(before) || isConstant(now)) {
             // Values hold the name of a constant, so its position may change.
             return Stream.of(before, now).allMatch(each -> each.matches("(constant|alias) .*"));
         }
@@ -62,8 +64,14 @@ final class UnreadParts {
                 .filter(part -> part.startsWith(type.name() + "."))
                 .toList();
         if (compared.add(List.of(type.name(), successor.name()))) {
-            parts.forEach(part -> compareParts(
-                    part, successor.name() + part.substring(type.name().length())));
+            for (String part : parts) {
+                if (isConstant(stored.getOrDefault(part.replace(WRITTEN_AS, ""), ""))) {
+                    compareConstant(part.replace(WRITTEN_AS, ""), successor.name());
+                } else {
+                    compareParts(
+                            part, successor.name() + part.substring(type.name().length()));
+                }
+            }
         }
         boolean fits = !parts.isEmpty() || successor.reads(type);
         for (int i = 0;
@@ -76,6 +84,25 @@ final class UnreadParts {
             fits = compareTypes(type.arguments().get(i), successor.arguments().get(i));
         }
         return fits;
+    }
+
+    /** Constants are paired by what is stored, which annotations can set apart from their names. */
+    private void compareConstant(String part, String successorType) {
+        String written = written(stored, part);
+        if (read.entrySet().stream()
+                .filter(each -> each.getKey().startsWith(successorType + "."))
+                .filter(each -> each.getValue().matches("(constant|alias) .*|ignored"))
+                .noneMatch(each -> written(read, each.getKey()).equals(written))) {
+            unread.add(stored.containsKey(part + WRITTEN_AS) ? part + WRITTEN_AS : part);
+        }
+    }
+
+    private static String written(SortedMap<String, String> format, String constant) {
+        return format.getOrDefault(constant + WRITTEN_AS, '"' + constant.substring(constant.indexOf('.') + 1) + '"');
+    }
+
+    private static boolean isConstant(String description) {
+        return description.startsWith("constant ");
     }
 
     private static DescribedType typeIn(String description) {
