@@ -4,11 +4,17 @@ import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.LoggerFactory;
 
 /** One client's secret identity: {@code client.toml} or {@code admin.toml}. */
 public record ClientFile(Ed25519Key key, boolean admin) {
     public static final String NAME = "client.toml";
     public static final String ADMIN = "admin.toml";
+
+    /** A process reads its identity several times. */
+    private static final Set<String> WARNED_ORIGINS = ConcurrentHashMap.newKeySet();
 
     /** Throws {@link ConfigRefused}, also when others may read the file. */
     public static ClientFile read(Path file) {
@@ -25,12 +31,22 @@ public record ClientFile(Ed25519Key key, boolean admin) {
     public static ClientFile parse(String text, String origin) {
         TomlFile toml = TomlFile.parse(text, origin, true);
         try {
-            return new ClientFile(
-                    Ed25519Key.parsePem(toml.text("key"), origin),
-                    toml.text("role").equalsIgnoreCase("admin"));
+            return new ClientFile(Ed25519Key.parsePem(toml.text("key"), origin), isAdmin(toml.text("role"), origin));
         } catch (IOException e) {
             throw ConfigRefused.usage(String.valueOf(e.getMessage()), "an Ed25519 key in PEM PKCS#8");
         }
+    }
+
+    /** Another role only warns, because such a file works for a client. A secret file is never quoted. */
+    private static boolean isAdmin(String role, String origin) {
+        boolean admin = role.equalsIgnoreCase("admin");
+        if (!admin && !role.equalsIgnoreCase("client") && WARNED_ORIGINS.add(origin)) {
+            LoggerFactory.getLogger(ClientFile.class)
+                    .warn(
+                            "The role in {} is neither \"client\" nor \"admin\", and counts as \"client\". Correct it.",
+                            origin);
+        }
+        return admin;
     }
 
     public String write() {

@@ -13,6 +13,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.node.PortAllocator;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
@@ -23,9 +24,9 @@ import org.slf4j.LoggerFactory;
 @Tag("slow")
 class IgnoredInputTest {
     @Test
-    void aMemberStartsAndWarnsOfAnAddressAndAConsentWithoutEffect(@TempDir Path home) throws Exception {
+    void aMemberStartsAndWarnsOfAnAddressARoleAndAConsentWithoutEffect(@TempDir Path home) throws Exception {
         int port = PortAllocator.freeRun(20);
-        Logger logger = (Logger) LoggerFactory.getLogger("io.concordat.node");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.concordat");
         Level level = logger.getLevel();
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.list = new CopyOnWriteArrayList<>();
@@ -35,6 +36,8 @@ class IgnoredInputTest {
         try {
             NodeBuilder member = Concordat.node(home).host("g", Echo::new).openPorts();
             member.raft("a=127.0.0.1:" + port).start().close();
+            Path identity = home.resolve("client.toml");
+            Files.writeString(identity, Files.readString(identity).replace("\"client\"", "\"amdin\""));
             member.raft("a=127.0.0.1:" + (port + 2))
                     .set("replay.accept", "true")
                     .start()
@@ -45,6 +48,7 @@ class IgnoredInputTest {
         }
         assertThat(log.list.toString())
                 .containsOnlyOnce("was given the address")
+                .containsOnlyOnce("is neither")
                 .contains("address 127.0.0.1:" + (port + 2), "'true' in replay.accept");
     }
 
