@@ -14,6 +14,7 @@ final class CompactionDebt {
     /** Unknown until the first write. */
     private long liveBytes = Long.MAX_VALUE / 2;
 
+    private long mostLiveBytes;
     private long obsoleteBytes;
     private long lostNanos;
     private long gapNanos;
@@ -27,6 +28,7 @@ final class CompactionDebt {
     void wrote(long obsolete, long live) {
         obsoleteBytes += obsolete;
         liveBytes = live;
+        mostLiveBytes = Math.max(mostLiveBytes, live);
     }
 
     /** The gap that reaches the threshold is chosen, so the costliest part of the store is the likeliest. */
@@ -37,9 +39,10 @@ final class CompactionDebt {
         }
     }
 
-    /** The tables are small if RocksDB has kept up by itself. */
+    /** The tables are small if RocksDB has kept up by itself, but also if they are compressed. So shrinking counts too. */
     boolean owesAll(long tableBytes) {
-        return Math.min(obsoleteBytes, tableBytes - liveBytes) >= Math.max(LEAST_BYTES, liveBytes / 2);
+        long held = tableBytes < LEAST_BYTES ? 0 : Math.max(tableBytes, mostLiveBytes);
+        return Math.min(obsoleteBytes, held - liveBytes) >= Math.max(LEAST_BYTES, liveBytes / 2);
     }
 
     @Nullable
@@ -50,6 +53,7 @@ final class CompactionDebt {
     /** What becomes obsolete during this compaction counts for the next one. */
     void compactingAll() {
         obsoleteBytes = 0;
+        mostLiveBytes = liveBytes;
     }
 
     void compactedGap(long tookNanos) {

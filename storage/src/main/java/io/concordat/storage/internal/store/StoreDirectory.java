@@ -16,6 +16,7 @@ import io.concordat.storage.internal.store.RocksDatabase.Mode;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -134,7 +135,11 @@ public final class StoreDirectory implements KeyedStore, Closeable {
 
     /** Not synchronized, because snapshots must continue meanwhile. */
     public void purge(Duration waitForViews) throws IOException {
-        Bytes unused = state.flush();
+        try {
+            Bytes unused = state.flush();
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
         database.purge(waitForViews);
     }
 

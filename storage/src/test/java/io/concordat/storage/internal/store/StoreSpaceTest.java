@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -49,6 +50,8 @@ class StoreSpaceTest {
         store = new StoreDirectory(home);
         state = StoreState.of(store);
         state.checkWritesWith(() -> {});
+        Thread machine = Thread.currentThread();
+        state.detectCallsWith(() -> Thread.currentThread().equals(machine));
     }
 
     @AfterEach
@@ -119,6 +122,27 @@ class StoreSpaceTest {
         await(() -> tableBytes() < 200_000);
         store.revert("1");
         assertThat(state.count(KeyRange.all())).isEqualTo(100);
+    }
+
+    @Test
+    void deletionsFreeTheirSpaceInCompressedTables() throws Exception {
+        byte[] noise = new byte[1_000];
+        for (int i = 0; i < 1_500; i++) {
+            random.nextBytes(noise);
+            state.put(key(i), Bytes.wrap(Arrays.copyOf(noise, 4_000)));
+        }
+        state.commit();
+        store.purge(Duration.ZERO);
+        keepEvery(4, 1_500);
+        await(() -> tableBytes() < 1_100_000);
+    }
+
+    @Test
+    void aPurgeOfAClosedStoreThrowsTheDeclaredException() throws IOException {
+        store.close();
+        assertThatThrownBy(() -> store.purge(Duration.ZERO))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("closed");
     }
 
     @Test
