@@ -20,7 +20,7 @@ public interface KeyedStore extends DurableStore {
      *       closed, or a snapshot has replaced its state. It keeps old data on the disk, so {@linkplain View#close
      *       close} it.
      *   <li>Any thread may call {@code freeze}. Outside the machine's calls, it gives the state after the last complete
-     *       batch.
+     *       batch, unless commands write on helper threads.
      * </ul>
      */
     KeyedState state();

@@ -77,8 +77,7 @@ final class FormatDescription {
                 if (Classes.hasJacksonAnnotations(type)) {
                     String written = mapper.valueToTree(constant).toString();
                     // In a sealed interface, the name of the enum stands beside it.
-                    if (!written.matches(
-                            "(\\[[^,]*,)?" + Pattern.quote('"' + constant.name() + '"') + "]?")) {
+                    if (!written.matches("(\\[[^,]*,)?" + Pattern.quote('"' + constant.name() + '"') + "]?")) {
                         add(type, constant.name() + WRITTEN_AS, written);
                     }
                 }

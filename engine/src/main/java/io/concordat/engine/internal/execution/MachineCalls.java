@@ -301,7 +301,8 @@ public final class MachineCalls {
         return group;
     }
 
-    private long count(String place) {
+    /** The readers of a store can cause warnings too. */
+    private synchronized long count(String place) {
         boolean room = failures.size() < MAX_PLACES || failures.containsKey(place);
         return failures.merge(room ? place : "", 1L, Long::sum);
     }

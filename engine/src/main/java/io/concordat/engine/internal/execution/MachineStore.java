@@ -28,6 +28,7 @@ final class MachineStore {
         this.last = commit();
         if (keyed != null) {
             keyed.checkWritesWith(() -> calls.checkWrite("the durable store was written"));
+            keyed.reportMisuseTo(calls::refuseOrWarn);
             calls.watch(keyed);
         }
     }

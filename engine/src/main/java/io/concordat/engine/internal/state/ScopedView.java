@@ -45,7 +45,7 @@ public class ScopedView implements View {
         return (key, value) -> visitor.visit(key.slice(scope.length(), key.length() - scope.length()), value);
     }
 
-    final Bytes full(Bytes key) {
+    protected final Bytes full(Bytes key) {
         byte[] joined = new byte[scope.length() + key.length()];
         scope.copyTo(joined, 0);
         key.copyTo(joined, scope.length());
@@ -53,7 +53,7 @@ public class ScopedView implements View {
     }
 
     /** The part of a state under one prefix. A scope of a scope goes straight to the whole, so depth costs nothing. */
-    public static final class ScopedState extends ScopedView implements KeyedState {
+    public static class ScopedState extends ScopedView implements KeyedState {
         private final KeyedState whole;
 
         public ScopedState(KeyedState whole, Bytes scope) {

@@ -15,6 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,10 @@ public final class StoreState implements KeyedState {
 
     private volatile Runnable writeCheck = this::refuseWithoutNode;
     private volatile BooleanSupplier inCall = () -> false;
-    private @Nullable Thread lastWriter;
+    private volatile Consumer<String> onMisuse = mistake -> {};
+    /** Whether the present batch has written on a helper thread. */
+    private boolean helped;
+
     private boolean reverted;
 
     private record Opening(KeyedState watched, SortedSet<Bytes> scopes) {}
@@ -78,6 +82,15 @@ public final class StoreState implements KeyedState {
         inCall = check;
     }
 
+    /** {@code handler} gets the mistakes of the maps in this store, and throws to fail the running call. */
+    public void reportMisuseTo(Consumer<String> handler) {
+        onMisuse = handler;
+    }
+
+    void misused(String mistake) {
+        onMisuse.accept(mistake);
+    }
+
     /**
      * Runs a machine's {@code open}, which must not write, because members open machines at different indexes.
      *
@@ -101,7 +114,7 @@ public final class StoreState implements KeyedState {
     public KeyedState scoped(Bytes prefix) {
         Opening opening = openings.get(Thread.currentThread());
         if (opening == null) {
-            return new ScopedState(this, prefix);
+            return new StoreScope(this, prefix);
         }
         opening.scopes().add(prefix);
         return opening.watched().scoped(prefix);
@@ -133,8 +146,9 @@ public final class StoreState implements KeyedState {
                     "open() must not write to the durable store: store or move the values by commands");
         }
         writeCheck.run();
+        boolean byHelper = !inCall.getAsBoolean();
         synchronized (this) {
-            lastWriter = Thread.currentThread();
+            helped |= byHelper;
             return database.set(key, value);
         }
     }
@@ -155,14 +169,15 @@ public final class StoreState implements KeyedState {
         return database.forScan();
     }
 
-    /** A command sees its own writes, also on a thread to which it has handed them. Readers see whole batches. */
+    /**
+     * A command sees its own writes, and readers see whole batches. Once a helper has written, any thread may belong to
+     * the same pool, and its result must not depend on which thread that pool has chosen.
+     */
     @Override
     public View freeze() {
         boolean ofMachine = inCall.getAsBoolean();
         synchronized (this) {
-            return ofMachine || Thread.currentThread().equals(lastWriter)
-                    ? database.freezePresent()
-                    : database.freezeCommitted();
+            return ofMachine || helped ? database.freezePresent() : database.freezeCommitted();
         }
     }
 
@@ -184,6 +199,7 @@ public final class StoreState implements KeyedState {
     /** The changes so far will not be undone, and readers may see them. */
     public synchronized void commit() {
         database.commit();
+        helped = false;
     }
 
     public synchronized Summary summary() {

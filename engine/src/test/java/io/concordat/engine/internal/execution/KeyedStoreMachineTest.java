@@ -3,12 +3,17 @@ package io.concordat.engine.internal.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.DurableStore;
+import io.concordat.api.KeyCodec;
+import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.api.KeyedStore;
 import io.concordat.api.Query;
+import io.concordat.api.SortedStateMap;
 import io.concordat.api.StateMachine;
+import io.concordat.api.StateMap;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
@@ -28,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KeyedStoreMachineTest {
     private static final Bytes TEXT = Bytes.utf8("text");
     private static final Bytes LARGE = Bytes.wrap(new byte[100_000]);
+    private static final KeyRange BY_TEXT = KeyRange.prefix("1").limit(0);
 
     private final TestClient client = TestGroup.client("a");
     private final FaultyKeyedStore store = new FaultyKeyedStore();
@@ -46,7 +53,13 @@ class KeyedStoreMachineTest {
 
     /** Appends each command to a text in the store, and then does what the command says. */
     private final class Appender implements StateMachine {
+        private final SortedStateMap<Long, String> constructed = map();
+        private SortedStateMap<Long, String> opened;
         private KeyedState heap;
+
+        private SortedStateMap<Long, String> map() {
+            return StateMap.sorted(store.state().scoped(TEXT), "m", KeyCodec.LONG, Codec.UTF8);
+        }
 
         @Override
         public DurableStore durableStore() {
@@ -56,6 +69,7 @@ class KeyedStoreMachineTest {
         @Override
         public void open(KeyedState state) {
             heap = state;
+            opened = map();
         }
 
         private Bytes text() {
@@ -80,10 +94,14 @@ class KeyedStoreMachineTest {
                 case "store" -> store.state().put(request, LARGE);
                 case "damaged" -> store.state().get(FaultyKeyedStore.DAMAGED);
                 case "freeze" -> {
-                    return CompletableFuture.supplyAsync(
-                                    () -> store.state().freeze().get(TEXT), task -> new Thread(task).start())
-                            .join();
+                    return onAnotherThread(() -> store.state().freeze().get(TEXT));
                 }
+                case "helped" -> {
+                    return onAnotherThread(() -> act(Bytes.utf8("store")));
+                }
+                case "constructed" -> constructed.entries(BY_TEXT);
+                case "opened" -> opened.entries(BY_TEXT);
+                case "created" -> map().entries(BY_TEXT);
                 case "caught" -> {
                     try {
                         return store.state().get(FaultyKeyedStore.DAMAGED);
@@ -103,6 +121,11 @@ class KeyedStoreMachineTest {
             }
             return Long.MAX_VALUE;
         }
+    }
+
+    private static Bytes onAnotherThread(Supplier<Bytes> work) {
+        return CompletableFuture.supplyAsync(work, task -> new Thread(task).start())
+                .join();
     }
 
     private void start(int revision) {
@@ -152,6 +175,21 @@ class KeyedStoreMachineTest {
         start(revision);
         run(client.commands(1, "a"));
         assertThat(run(client.commands(2, "freeze"))).isEqualTo(seen);
+    }
+
+    @Test
+    void aBatchThatAPoolWritesIsSeenByEachOfItsThreads() {
+        start(8);
+        run(client.commands(1, "a"));
+        assertThat(run(client.commands(2, "helped", "freeze"))).isEqualTo("ahelped ahelpedfreeze");
+        assertThat(run(client.commands(4, "freeze"))).isEqualTo("ahelpedfreeze");
+    }
+
+    /** A restarted member creates in {@code open} the maps that the others have created in commands. */
+    @Test
+    void aTextBoundFailsWhereverItsMapWasCreated() {
+        start(8);
+        assertThat(run(client.commands(1, "constructed", "opened", "created"))).isEqualTo("FAILED FAILED FAILED");
     }
 
     @Test
