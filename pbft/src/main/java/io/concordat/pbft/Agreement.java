@@ -63,6 +63,8 @@ final class Agreement {
     private long offered;
     /** The last executed slot when the proposals were last charged; -1 if they have changed since. */
     private long chargedAt = -1;
+    /** See {@link io.concordat.batch.internal.OverlapsProposals}. */
+    private int overlap;
 
     Agreement(PbftCore core, SlotExecution execution, PeerContact contact) {
         this.core = core;
@@ -76,11 +78,28 @@ final class Agreement {
         // Batches of earlier views are executed first: their cluster times may be later than that of a new one.
         return core.view.leads()
                 && execution.executed() >= reproposed
-                && next - 1 - execution.executed() < core.config.open()
+                && mayOpenSlot()
                 && core.slots.inWindow(next)
                 && !execution.congested()
                 && !core.reserve.usedUp()
                 && !overtaken();
+    }
+
+    void overlap(int proposals) {
+        overlap = Math.min(proposals, core.config.mostOpen());
+    }
+
+    /** Further slots take no more of this primary's account at a backup than the usual ones could. */
+    private boolean mayOpenSlot() {
+        long open = next - 1 - execution.executed();
+        return open < core.config.open()
+                || (open < overlap && undecidedBytes() <= (core.config.open() - 1L) * core.limits.batchBytes());
+    }
+
+    private long undecidedBytes() {
+        return core.slots.above(execution.executed(), core.config.window()).stream()
+                .mapToLong(Slot::heapBytes)
+                .sum();
     }
 
     /** See {@link io.concordat.protocol.Protocol#leadsFrom}. */
@@ -193,7 +212,7 @@ final class Agreement {
             offered = Math.max(offered, statement.index());
             chargedAt = -1;
             // A correct primary has fewer in flight. A dropped proposal that is needed is sent again.
-            if (early.size() > 2 * core.config.open()) {
+            if (early.size() > 2 * core.config.mostOpen()) {
                 early.remove(early.lastKey());
             }
         } else if (accepted.contradicts(statement)) {
@@ -257,11 +276,7 @@ final class Agreement {
         if (execution.congested()) {
             return false;
         }
-        return index <= execution.executed() + core.config.open()
-                || core.slots.above(execution.executed(), core.config.window()).stream()
-                                .mapToLong(Slot::heapBytes)
-                                .sum()
-                        <= core.cacheBytes / 4;
+        return index <= execution.executed() + core.config.open() || undecidedBytes() <= core.cacheBytes / 4;
     }
 
     /** Whether all slots before this one are executed or have a proposal of this view. */

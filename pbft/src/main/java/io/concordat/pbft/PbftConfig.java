@@ -12,6 +12,7 @@ import io.concordat.pbft.Certificates.PreparedCertificate;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.ProtocolStart;
+import io.concordat.runtime.internal.Overlap;
 
 /**
  * Timeouts and sizes, from the settings of the group. Durations are in nanoseconds.
@@ -25,7 +26,8 @@ import io.concordat.protocol.ProtocolStart;
  * @param beatNanos between two beats while requests wait
  * @param checkpointEvery slots between checkpoints
  * @param window slots above the stable checkpoint that may be agreed on
- * @param open proposals of a primary that may be in flight
+ * @param open proposals of a primary that may always be in flight
+ * @param mostOpen how many small ones may be, while they {@link Overlap}
  * @param unexecutedCommands see {@link UnexecutedCommands}
  * @param roundBytes the most that a backup watches at once, see {@link PendingRequests}
  * @param readBytes bytes of log that are read at once for the state machine
@@ -42,6 +44,7 @@ record PbftConfig(
         int checkpointEvery,
         int window,
         int open,
+        int mostOpen,
         int unexecutedCommands,
         int roundBytes,
         int readBytes,
@@ -63,6 +66,8 @@ record PbftConfig(
 
     private static final int MAX_CHECKPOINT_EVERY = 1_024;
     private static final int OPEN = 4;
+    /** Members of earlier releases infer from a vote that all but {@link #OPEN} slots before it are decided. */
+    private static final int OVERLAPS_SINCE_REVISION = 8;
     /** 256 KiB/s, see {@link #transitNanos}. */
     static final long NANOS_PER_BYTE = 1_000_000_000L / (256 << 10);
     /** An upper bound for what a frame adds to a message. */
@@ -82,6 +87,9 @@ record PbftConfig(
                 every,
                 2 * every,
                 OPEN,
+                EpochSettings.decode(settings).revision() >= OVERLAPS_SINCE_REVISION
+                        ? Math.min(Overlap.MOST, every)
+                        : OPEN,
                 UnexecutedCommands.bound(settings, limits),
                 Math.max(limits.batchBytes() / 2, limits.bundleBytes()),
                 (int) Math.min(2L * limits.batchBytes() + (64 << 10), 1 << 30),

@@ -3,6 +3,7 @@ package io.concordat.pbft;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.internal.AdmittedForward;
+import io.concordat.batch.internal.OverlapsProposals;
 import io.concordat.batch.internal.RequestWatcher;
 import io.concordat.batch.internal.Work;
 import io.concordat.error.ErrorCode;
@@ -50,7 +51,8 @@ import org.jspecify.annotations.Nullable;
  * an event and returns one write and other effects. Each event goes to the part that it concerns. Confined to the loop
  * of its replica.
  */
-public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPeers, RequestWatcher, ResizableCache {
+public final class PbftProtocol
+        implements Protocol, SignsCheckpoints, ChargesPeers, OverlapsProposals, RequestWatcher, ResizableCache {
     /** A needless copy of so many bytes does not hold up a thin link. */
     private static final int SMALL_ROUND_BYTES = 16 << 10;
 
@@ -413,6 +415,11 @@ public final class PbftProtocol implements Protocol, SignsCheckpoints, ChargesPe
     @Override
     public void inTransit(Set<Integer> voters) {
         inTransit = voters;
+    }
+
+    @Override
+    public void overlap(int proposals) {
+        agreement.overlap(proposals);
     }
 
     @Override

@@ -50,7 +50,7 @@ final class PeerContact {
         if (before == null) {
             return; // a repeated vote can be far below the sender's progress; only a beat shows that
         }
-        long executed = Math.max(before.executed(), vote.index() - core.config.open());
+        long executed = Math.max(before.executed(), vote.index() - core.config.mostOpen());
         reports.put(sender, new Report(core.now(), executed, true));
     }
 

@@ -6,6 +6,7 @@ import io.concordat.protocol.SnapshotMark;
 import io.concordat.raft.RaftMessage.Position;
 import io.concordat.raft.RaftMessage.Verdict;
 import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Overlap;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ final class FollowerProgress {
     /**
      * With so many in flight, small batches wait and share the next message: the network sets the pace, not a timer.
      */
-    private static final int MAX_MESSAGES = 8;
+    private static final int MAX_MESSAGES = Overlap.MOST;
 
     /** What the leader may send, and what it waits for. */
     enum State {

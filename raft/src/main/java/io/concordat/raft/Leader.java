@@ -120,7 +120,7 @@ final class Leader implements RoleState {
     void heartbeatIfDue() {
         if (core.now() >= heartbeatAt) {
             heartbeat();
-        } else if (!reads.isEmpty() && quick.isLate(core.now())) {
+        } else if (!reads.isEmpty() && quick.isLate(reads.awaitedRound(), core.now())) {
             sendHeartbeats();
         }
     }
@@ -250,6 +250,7 @@ final class Leader implements RoleState {
         long elapsed = core.now() - tickedAt;
         tickedAt = core.now();
         heartbeatIfDue();
+        serveReads();
         yieldForDisk();
         followers.forEach((node, progress) -> {
             if (core.inTransit.contains(node)) {
@@ -371,7 +372,7 @@ final class Leader implements RoleState {
     private void heartbeat() {
         if (core.config.leaseNanos() > 0) {
             reads.begin(core.now()); // an answer must identify which heartbeat it answers
-            quick.beginRace(core.now());
+            quick.beginRace(reads.round(), core.now());
         }
         sendHeartbeats();
     }
@@ -401,8 +402,8 @@ final class Leader implements RoleState {
         } else if (progress != null && message instanceof HeartbeatReply reply) {
             progress.answeredHeartbeat(reply.full(), core.now());
             reads.confirm(sender, reply.round());
-            if (reply.round() == reads.round()) {
-                quick.answered(sender, core.now());
+            if (reply.round() <= reads.round()) {
+                quick.answered(sender, reply.round(), core.now());
             }
             serveReads();
         } else if (progress != null && message instanceof ReadIndex question) {
@@ -557,8 +558,10 @@ final class Leader implements RoleState {
         if (reads.isEmpty()) {
             return;
         }
+        int waiting = reads.size();
         reads.served(voters, core.self).forEach(this::serve);
-        if (reads.needsNewRound()) {
+        reads.endRounds(core.now(), waiting);
+        if (reads.needsNewRound(core.now())) {
             beginRound();
         }
     }
@@ -567,10 +570,10 @@ final class Leader implements RoleState {
     private void beginRound() {
         reads.begin(core.now());
         if (quick.raceIsDue(core.now())) {
-            quick.beginRace(core.now());
+            quick.beginRace(reads.round(), core.now());
             sendHeartbeats();
         } else {
-            for (int node : quick.beginRound(reads.onlyAsker(), core.now())) {
+            for (int node : quick.beginRound(reads.round(), reads.onlyAsker(), core.now())) {
                 sendHeartbeat(node, Objects.requireNonNull(followers.get(node)));
             }
             spreadCommit();

@@ -1,6 +1,7 @@
 package io.concordat.raft;
 
 import io.concordat.config.internal.FaultModel;
+import io.concordat.runtime.internal.Overlap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -43,6 +44,12 @@ final class LeaderReads {
     record Read(Question question, long index) {}
 
     private record Waiting(long round, Read read) {}
+
+    private record Begun(long round, long at) {}
+
+    private final Overlap overlap = new Overlap();
+    /** The rounds that reads wait for, oldest first. */
+    private final ArrayDeque<Begun> inFlight = new ArrayDeque<>();
 
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final ArrayDeque<Question> beforeCommit = new ArrayDeque<>();
@@ -103,13 +110,37 @@ final class LeaderReads {
         return waiting.isEmpty();
     }
 
-    /** Whether reads wait, but none of them for a round in flight. */
-    boolean needsNewRound() {
-        return !waiting.isEmpty() && waiting.getFirst().round() > round;
+    int size() {
+        return waiting.size();
+    }
+
+    /** The oldest round that a read waits for; {@link Long#MAX_VALUE} if none waits. */
+    long awaitedRound() {
+        return waiting.isEmpty() ? Long.MAX_VALUE : waiting.getFirst().round();
+    }
+
+    /** Times the rounds whose reads have all been {@link #served}. Before that, so many {@code reads} waited. */
+    void endRounds(long now, int reads) {
+        while (!inFlight.isEmpty() && inFlight.getFirst().round() < awaitedRound()) {
+            overlap.answered(now, now - inFlight.removeFirst().at(), reads);
+        }
+    }
+
+    /** Whether reads wait for a round that may begin now. */
+    boolean needsNewRound(long now) {
+        return awaitsNextRound() && (awaitedRound() > round || now >= overlap.nextAt(now, inFlight.size()));
+    }
+
+    private boolean awaitsNextRound() {
+        return !waiting.isEmpty() && waiting.getLast().round() > round;
     }
 
     /** The heartbeats of a new round are sent now. */
     void begin(long now) {
+        if (awaitsNextRound()) {
+            inFlight.addLast(new Begun(round + 1, now));
+            overlap.beginGap(now);
+        }
         round++;
         if (leaseNanos > 0) {
             sentAt.put(round, now);
@@ -164,6 +195,7 @@ final class LeaderReads {
 
     /** After a pause, earlier confirmations and the lease are invalid: every read needs a new round. */
     void revoke() {
+        inFlight.clear();
         confirmed.clear();
         sentAt.clear();
         List<Read> reads = waiting.stream().map(Waiting::read).toList();

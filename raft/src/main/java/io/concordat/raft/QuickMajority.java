@@ -2,7 +2,9 @@ package io.concordat.raft;
 
 import io.concordat.config.internal.FaultModel;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
  * Chooses the followers that a round of reads asks. The choice affects only speed: {@link LeaderReads} counts the
@@ -16,19 +18,20 @@ final class QuickMajority {
     /** On a fast network, the scheduling of threads delays answers by more than a round trip. */
     private static final long LEAST_SLACK_NANOS = 2_000_000;
 
-    private static final long NEVER = Long.MAX_VALUE;
-
-    /** The quickest first. The first {@link #answers} of them have answered the present round. */
+    /** Whoever has answered a later round comes first, and then whoever has answered it sooner. */
     private final List<Integer> ranking;
+    /** By follower, the newest round that it has answered. */
+    private final TreeMap<Integer, Long> answered = new TreeMap<>();
+    /** By round, when it should have ended. Only rounds since all followers were last asked. */
+    private final TreeMap<Long, Long> lateAt = new TreeMap<>();
 
     private final int needed;
     private final long raceEveryNanos;
-    private int answers;
-    private boolean racing;
+    private long race;
     private long beganAt;
+    private int missingAnswers;
     private long nextRaceAt = Long.MIN_VALUE;
     private long patience = LEAST_SLACK_NANOS;
-    private long lateAt = NEVER;
 
     QuickMajority(List<Integer> followers, long heartbeatNanos) {
         this.ranking = new ArrayList<>(followers);
@@ -40,49 +43,51 @@ final class QuickMajority {
         return now >= nextRaceAt;
     }
 
-    void beginRace(long now) {
-        answers = 0;
-        racing = true;
-        beganAt = now;
+    void beginRace(long round, long now) {
         nextRaceAt = now + raceEveryNanos;
+        // Across a long distance races overlap, and none would be timed to its end.
+        if (missingAnswers == 0) {
+            race = round;
+            beganAt = now;
+            missingAnswers = needed;
+        }
     }
 
     /** Returns whom to ask. If {@code asker} is a follower, it has confirmed all reads of the round already. */
-    List<Integer> beginRound(int asker, long now) {
-        answers = 0;
-        racing = false;
-        lateAt = now + patience;
+    List<Integer> beginRound(long round, int asker, long now) {
+        lateAt.put(round, now + patience);
         List<Integer> others = new ArrayList<>(ranking);
         boolean confirmed = others.remove(Integer.valueOf(asker));
         return others.subList(0, confirmed ? needed - 1 : needed);
     }
 
-    /** {@code follower} has answered the present round, perhaps not for the first time. */
-    void answered(int follower, long now) {
-        int rank = ranking.indexOf(follower);
-        if (rank >= answers) {
-            ranking.add(answers++, ranking.remove(rank));
-            if (racing && answers <= needed) {
-                long took = now - beganAt;
-                patience = took + Math.max(LEAST_SLACK_NANOS, took / 4);
-            }
+    /** {@code follower} has answered {@code round}, perhaps not for the first time. */
+    void answered(int follower, long round, long now) {
+        long before = answered.getOrDefault(follower, 0L);
+        if (round <= before) {
+            return;
+        }
+        answered.put(follower, round);
+        ranking.sort(Comparator.comparingLong(each -> -answered.getOrDefault(each, 0L)));
+        if (before < race && round >= race && missingAnswers > 0) {
+            missingAnswers--;
+            long took = now - beganAt;
+            patience = took + Math.max(LEAST_SLACK_NANOS, took / 4);
         }
     }
 
-    /** Whether the present round should have ended by now, and has not asked all followers yet. */
-    boolean isLate(long now) {
-        return now >= lateAt;
+    /** Whether {@code round} should have ended by now, and has not asked all followers yet. */
+    boolean isLate(long round, long now) {
+        return now >= lateAt.getOrDefault(round, Long.MAX_VALUE);
     }
 
     void askedAll() {
-        lateAt = NEVER;
+        lateAt.clear();
     }
 
-    /** A connection has ended, so neither this round nor the next can rely on the ranking. */
+    /** A connection has ended, so neither the rounds in flight nor the next can rely on the ranking. */
     void disconnected(long now) {
         nextRaceAt = now;
-        if (lateAt != NEVER) {
-            lateAt = now;
-        }
+        lateAt.replaceAll((round, later) -> now);
     }
 }

@@ -492,7 +492,7 @@ public final class SessionCore {
             }
             SentBundle timed = measure(from, results.first());
             if (timed != null && !timed.begun()) {
-                pace.answered(timed.sentAt(), window.timeoutOf(timed.first()));
+                pace.answered(timed.sentAt(), window.timeoutOf(timed.first()), inFlight);
             }
             window.servedAt(Math.max(context.now(), pace.nextBundleAt(0)));
             List<PendingCommand> decided = window.resolve(results.first(), results.outcomes());

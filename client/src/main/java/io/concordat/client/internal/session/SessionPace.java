@@ -4,6 +4,7 @@ import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.link.Backoff;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.SentBundle;
+import io.concordat.runtime.internal.Overlap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,15 +14,15 @@ import java.util.Map;
  * after its caller has given up. So a session keeps only its <em>share</em> in flight: what the members expect to
  * execute for it in about a second. Confined to the loop, except {@link #share}.
  *
- * <p>Two bundles in flight keep a nearby cluster busy and let batches grow. Far from the cluster, a command would wait
- * a whole agreement behind these two, so further bundles follow at a steady pace.
+ * <p>Two bundles in flight keep a cluster busy and let batches grow. {@link Overlap} decides on further ones.
  */
 final class SessionPace {
 
     private static final double SHARE_NANOS = 1e9;
-    private static final int NEAR = 2;
-    private static final int FAR = 8;
-    private static final long PACE_NANOS = 200_000_000;
+    /** One is executed while the other travels. */
+    private static final int LEAST_BUNDLES = 2;
+    /** Faster answers show no crowd, however short the timeout of their callers is. */
+    private static final long CROWDED_NANOS = 200_000_000;
     /** Fewer slow answers may come from an election. */
     private static final int SAMPLES = 3;
     /** A turn in a crowd takes long, and a copy would not shorten it. */
@@ -30,6 +31,7 @@ final class SessionPace {
     private final ClientContext context;
     private final ClientSetup.Timeouts timeouts;
     private final Backoff backoff;
+    private final Overlap overlap = new Overlap();
     /** By member, the newest last. */
     private final Map<Integer, Integer> offers = new LinkedHashMap<>();
 
@@ -37,9 +39,10 @@ final class SessionPace {
     /** The part of its share that the session uses. Callers with a short timeout cannot wait behind all of it. */
     private double used = 1;
 
+    /** Never forgotten, or a lasting overload would pass for distance and enlarge the share. */
     private long fastestNanos = Long.MAX_VALUE;
+
     private int answers;
-    private long lastSent;
     private long roundEndedAt = Long.MIN_VALUE;
     private long roundNanos;
     private long lastingNanos;
@@ -85,23 +88,22 @@ final class SessionPace {
     int room(List<SentBundle> inFlight) {
         int most = (int) Math.ceil(used * share());
         // Commands that travel keep no state machine busy, so a distant session needs more than its share.
-        long free = most + (isFar() ? (long) ((most - 1) * Math.min(1, fastestNanos / SHARE_NANOS)) : 0);
-        for (SentBundle sent : inFlight) {
-            free -= sent.count();
-        }
+        long free = most + (answers == SAMPLES ? (long) ((most - 1) * Math.min(1, fastestNanos / SHARE_NANOS)) : 0);
+        free -= commandsOf(inFlight);
         return context.now() < nextBundleAt(inFlight.size()) ? 0 : (int) Math.max(0, Math.min(free, most - most / 2));
     }
 
     /** {@link Long#MAX_VALUE} if only an answer makes room. */
     long nextBundleAt(int inFlight) {
-        if (inFlight < NEAR) {
-            return turnAt;
-        }
-        return isFar() && inFlight < FAR ? lastSent + PACE_NANOS : Long.MAX_VALUE;
+        return inFlight < LEAST_BUNDLES ? turnAt : overlap.nextAt(context.now(), inFlight);
     }
 
-    private boolean isFar() {
-        return answers == SAMPLES && fastestNanos > PACE_NANOS;
+    private static long commandsOf(List<SentBundle> bundles) {
+        long commands = 0;
+        for (SentBundle sent : bundles) {
+            commands += sent.count();
+        }
+        return commands;
     }
 
     long attemptNanos() {
@@ -109,11 +111,12 @@ final class SessionPace {
     }
 
     void sent() {
-        lastSent = context.now();
+        overlap.beginGap(context.now());
     }
 
     /** The bundle that first left at {@code sentAt} has results. Its callers wait for {@code timeoutNanos}. */
-    void answered(long sentAt, long timeoutNanos) {
+    void answered(long sentAt, long timeoutNanos, List<SentBundle> inFlight) {
+        overlap.answered(context.now(), context.now() - sentAt, commandsOf(inFlight));
         fastestNanos = Math.min(fastestNanos, context.now() - sentAt);
         answers = Math.min(SAMPLES, answers + 1);
         boolean endsRound = sentAt >= roundEndedAt;
@@ -130,7 +133,7 @@ final class SessionPace {
      */
     private void fitPause(long timeoutNanos) {
         long excess = lastingNanos - timeoutNanos / 2;
-        pauseNanos = inCrowd() && lastingNanos > PACE_NANOS
+        pauseNanos = inCrowd() && lastingNanos > CROWDED_NANOS
                 ? Math.max(0, Math.min(2 * timeoutNanos, pauseNanos + excess))
                 : 0;
         if (pauseNanos > 0) {

@@ -1,19 +1,21 @@
 package io.concordat.engine.internal.intake;
 
+import io.concordat.runtime.internal.Overlap;
+
 /**
- * When a leader proposes a batch that is not full. Each batch costs every member messages, signatures and a sync, so
- * while two are undecided, commands wait and share the next one. With only one, the two bundles that a session has in
- * flight would wait for each other.
+ * When a leader proposes a batch that is not full, unless {@link Overlap} permits it sooner. Each batch costs every
+ * member messages, signatures and a sync, so while two are undecided, commands wait and share the next one. With only
+ * one, the two bundles that a session has in flight would wait for each other.
  *
  * <p>A batch of several sessions shows a crowd. The next one waits for its decision, and then for as many bundles as it
  * had: its clients would otherwise just miss that batch. This wait lasts no longer than the decision took, and only
  * until {@link #ENOUGH_BUNDLES} wait.
  *
- * <p>On a slow link the next batch follows after {@link #LONGEST_WAIT_NANOS}. More batches would only lengthen a queue,
+ * <p>Without a decision the next batch follows after {@link #LONGEST_WAIT_NANOS}. More batches would only lengthen a queue,
  * so it follows no sooner than {@link WorkWindow#queuedNanos}. Confined to the loop.
  */
 public final class BatchPace {
-    public static final long LONGEST_WAIT_NANOS = 20_000_000;
+    public static final long LONGEST_WAIT_NANOS = Overlap.BUSY_GAP_NANOS;
 
     /** Their own signatures cost several times as much as a batch, so waiting for more would only leave cores idle. */
     static final int ENOUGH_BUNDLES = 24;

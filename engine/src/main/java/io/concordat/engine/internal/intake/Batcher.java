@@ -3,6 +3,7 @@ package io.concordat.engine.internal.intake;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.internal.AdmittedForward;
+import io.concordat.batch.internal.OverlapsProposals;
 import io.concordat.batch.internal.RequestWatcher;
 import io.concordat.batch.internal.Work;
 import io.concordat.change.internal.UnexecutedCommands;
@@ -136,16 +137,20 @@ public final class Batcher {
         boolean due = deadlines.due(protocol.proposableTime(lastStep));
         // Neither a bundle nor the end of a wait steps the protocol, so that time may be a whole tick old.
         long now = context.clock().monotonicNanos();
+        if (protocol instanceof OverlapsProposals limited) {
+            limited.overlap(window.overlap.depth(now));
+        }
 
         while (leads() && intake.taken() && protocol.proposable()) {
             boolean full = queue.bytes() >= window.fullBatch(batchBytes).bytes();
             boolean room = full
                     ? progress.unsyncedProposals() < MAX_UNSYNCED
                     : progress.unsyncedProposals() < UNSYNCED
-                            && pace.allows(now, progress.handed().index(), queue.size());
+                            && (pace.allows(now, progress.handed().index(), queue.size())
+                                    || now >= window.overlapsAt(now));
             List<Entry> batch = room && window.hasRoom() ? nextBatch() : List.of();
             if (batch.isEmpty() && !due) {
-                wakeAfter(now, queue.size() == 0 ? 0 : pace.lingers(now));
+                wakeAfter(now, queue.size() == 0 ? 0 : lingers(now));
                 return;
             }
             long id = ++lastProposal;
@@ -166,6 +171,16 @@ public final class Batcher {
             long wallMillis = context.clock().wallMillis();
             progress.proposed(replica.step(new Event.Proposed(id, wallMillis, bundles)));
         }
+    }
+
+    /** How long until the mere passing of time may permit a batch; 0 if that needs no timer. */
+    private long lingers(long now) {
+        long paced = pace.lingers(now);
+        long overlapsAt = window.overlapsAt(now);
+        if (overlapsAt == Long.MAX_VALUE || overlapsAt <= now) {
+            return paced;
+        }
+        return paced == 0 ? overlapsAt - now : Math.min(paced, overlapsAt - now);
     }
 
     /** Calls {@link #next} after a delay, unless such a call comes by then anyway; 0 takes it back. */

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.intake;
 
 import io.concordat.batch.internal.Work;
 import io.concordat.change.internal.UnexecutedCommands;
+import io.concordat.runtime.internal.Overlap;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -27,8 +28,8 @@ final class WorkWindow {
     static final long SLOW_NANOS = BYTES_HORIZON_NANOS / 2;
     /** The group counts as slow for so long after the last sign of it. */
     static final long SLOW_MEMORY_NANOS = 10_000_000_000L;
-    /** After this time, a link that has become slower no longer counts as a queue. */
-    static final long FASTEST_MEMORY_NANOS = 30_000_000_000L;
+
+    static final long FASTEST_MEMORY_NANOS = Overlap.MEMORY_NANOS;
 
     /** One is executed while the other travels. */
     private static final int LEAST_COMMANDS = 2;
@@ -39,6 +40,8 @@ final class WorkWindow {
 
     /** One agreement orders the bound at most. Clients send for so many, however fast the state machine is. */
     private static final long AGREEMENTS_UNDER_WAY = 4;
+
+    final Overlap overlap = new Overlap();
 
     private final Stage undecided = new Stage();
     private final Stage unexecuted = new Stage();
@@ -51,9 +54,6 @@ final class WorkWindow {
     private long executingSince;
     private boolean slow;
     private long slowAt;
-    private long fastestNanos;
-    private long fastestAt;
-    private long queuedNanos;
 
     /** The batches in one stage, oldest first. */
     private static final class Stage {
@@ -94,18 +94,23 @@ final class WorkWindow {
 
     void proposed(long now, long index, Work work) {
         undecided.add(now, index, work);
+        overlap.beginGap(now);
+    }
+
+    /** When a batch may follow the undecided ones; {@link Long#MAX_VALUE} if {@link Overlap} permits none. */
+    long overlapsAt(long now) {
+        return overlap.nextAt(now, undecided.batches.size());
     }
 
     /** The batch is committed and handed to the state machine, whoever has proposed it. */
     void decided(long now, long index, Work work) {
         while (undecided.hasUpTo(index)) {
-            long took = undecided.age(now);
+            overlap.answered(now, undecided.age(now), undecided.sum.commands());
             undecided.remove();
-            if (fastestNanos == 0 || took <= fastestNanos || now - fastestAt > FASTEST_MEMORY_NANOS) {
-                fastestNanos = Math.max(1, took);
-                fastestAt = now;
+            if (undecided.batches.isEmpty()) {
+                // Clients that were answered together return together, and should share a batch again.
+                overlap.beginGap(now);
             }
-            queuedNanos = Math.max(0, took - fastestNanos);
         }
         if (unexecuted.batches.isEmpty()) {
             executingSince = now;
@@ -160,7 +165,7 @@ final class WorkWindow {
         while (undecided.hasUpTo(Long.MAX_VALUE)) {
             undecided.remove();
         }
-        queuedNanos = 0;
+        overlap.forgetQueue();
     }
 
     /** Whether another batch may be proposed. Its first bundle may exceed the window. */
@@ -201,7 +206,7 @@ final class WorkWindow {
 
     /** What the last decision took beyond the fastest recent one, which stands for the links and disks. */
     long queuedNanos() {
-        return queuedNanos;
+        return overlap.queuedNanos();
     }
 
     private long commandsOrdered() {
@@ -209,7 +214,7 @@ final class WorkWindow {
     }
 
     private long commandsInLog() {
-        long lastDecision = fastestNanos + queuedNanos;
+        long lastDecision = overlap.lastNanos();
         return Math.min(bound, commandsIn(COMMANDS_HORIZON_NANOS / 2 + Math.min(COMMANDS_HORIZON_NANOS, lastDecision)));
     }
 

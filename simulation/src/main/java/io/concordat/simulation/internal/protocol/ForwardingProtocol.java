@@ -1,6 +1,7 @@
 package io.concordat.simulation.internal.protocol;
 
 import io.concordat.batch.LogEntry;
+import io.concordat.batch.internal.OverlapsProposals;
 import io.concordat.batch.internal.RequestWatcher;
 import io.concordat.batch.internal.Work;
 import io.concordat.protocol.Event;
@@ -19,7 +20,7 @@ import java.util.function.IntFunction;
  * replace the decorated protocol's behaviour with the interface's defaults.
  */
 public abstract class ForwardingProtocol
-        implements Protocol, SignsCheckpoints, ChargesPeers, RequestWatcher, ResizableCache {
+        implements Protocol, SignsCheckpoints, ChargesPeers, OverlapsProposals, RequestWatcher, ResizableCache {
     protected abstract Protocol delegate();
 
     @Override
@@ -134,6 +135,13 @@ public abstract class ForwardingProtocol
     @Override
     public boolean dismissLeader(long term) {
         return delegate().dismissLeader(term);
+    }
+
+    @Override
+    public void overlap(int proposals) {
+        if (delegate() instanceof OverlapsProposals limited) {
+            limited.overlap(proposals);
+        }
     }
 
     @Override
