@@ -12,6 +12,7 @@ import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.concordat.cli.internal.PlainText;
+import io.concordat.files.ClientFile;
 import io.concordat.memory.internal.LimitLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -49,6 +50,10 @@ public final class QuietLogging extends ContextAwareBase implements Configurator
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.toLevel(System.getProperty(LEVEL), Level.INFO));
         root.addAppender(stderr);
+        if (Level.ERROR.equals(root.getLevel())) {
+            // A mistake in an identity file concerns the user of any command.
+            context.getLogger(ClientFile.class).setLevel(Level.WARN);
+        }
         if (Boolean.getBoolean(NOTES)) {
             context.getLogger(LimitLog.class).setLevel(Level.INFO);
         }
