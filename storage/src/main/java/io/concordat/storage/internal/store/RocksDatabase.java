@@ -266,6 +266,7 @@ final class RocksDatabase implements StoreDatabase {
             }
             return true;
         });
+        compactor.counted(whileOpen(rocks::getLiveFilesMetaData).size());
         compactor.startIfOwed();
     }
 

@@ -60,6 +60,11 @@ final class StoreCompactor {
         debt.wrote(obsoleteBytes, liveBytes);
     }
 
+    /** A running compaction is about to outdate the count. */
+    synchronized void counted(long tables) {
+        debt.counted(running ? 0 : tables);
+    }
+
     /** A scan has taken so long to step over a run of removed keys. */
     synchronized void crossed(KeyRange gap, long nanos) {
         debt.crossed(gap, nanos);

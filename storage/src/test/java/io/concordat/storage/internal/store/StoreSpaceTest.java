@@ -154,6 +154,31 @@ class StoreSpaceTest {
     }
 
     @Test
+    void theSmallTablesOfAscendingKeysAreMerged() throws Exception {
+        for (int i = 0; i < 70; i++) {
+            state.put(key(i), key(i));
+            state.commit();
+            store.save(Integer.toString(i));
+        }
+        await(() -> {
+            store.save("a");
+            store.delete("a");
+            return tables().length <= 12;
+        });
+        assertThat(state.count(KeyRange.all())).isEqualTo(70);
+    }
+
+    @Test
+    void aLargerStoreMayHaveMoreTables() {
+        CompactionDebt debt = new CompactionDebt(0);
+        debt.counted(100);
+        assertThat(debt.owesAll(1000 * MIB)).isFalse();
+        assertThat(debt.owesAll(100 * MIB)).isTrue();
+        debt.compactingAll();
+        assertThat(debt.owesAll(100 * MIB)).isFalse();
+    }
+
+    @Test
     void aCompactionIsOwedOnlyWhenItIsPaidFor() {
         CompactionDebt debt = new CompactionDebt(0);
         debt.wrote(49 * MIB, 100 * MIB);
