@@ -10,6 +10,7 @@ import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.TestGroup.Flight;
 import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Event;
+import io.concordat.runtime.internal.Overlap;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -208,7 +209,8 @@ class PrimaryClockTest {
         for (int slot = 62; slot >= 3; slot--) {
             propose(slot, start);
         }
-        assertThat(group.member(2).executed()).isBetween(6L, 11L);
+        // Two slots were executed before. A backup keeps twice as many as a correct primary may have open.
+        assertThat(group.member(2).executed()).isEqualTo(2L + 2 * Overlap.MOST);
     }
 
     private void propose(int slot, long nanos) {
