@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 
-/** The snapshots that are wanted outside the schedule, each with its reason and index. Confined to the applying loop. */
+/** The snapshots wanted outside the schedule, each with its reason and index. Confined to the applying loop. */
 final class WantedSnapshots {
     enum Reason {
         /** The protocol waits for a snapshot at exactly this index, or for a refusal. */
