@@ -6,6 +6,7 @@ import io.concordat.change.internal.MachineVersions;
 import io.concordat.cli.CommandFailed;
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,7 +28,8 @@ public final class MachineOptions {
             names = "--machine",
             paramLabel = "GROUP=CLASS",
             description = "The class of the state machine for one of your program's groups. It needs a"
-                    + " constructor without parameters. Repeatable.")
+                    + " constructor without parameters, or write CLASS:VERSION for one that takes the version."
+                    + " Repeatable.")
     private List<String> machines = new ArrayList<>();
 
     @Option(
@@ -59,18 +61,24 @@ public final class MachineOptions {
     }
 
     private static Supplier<StateMachine> supplier(String name) {
+        String[] classAndVersion = name.split(":", 2);
+        Object[] arguments = Arrays.stream(classAndVersion).skip(1).toArray();
         Constructor<? extends StateMachine> constructor;
         try {
-            constructor = Class.forName(name).asSubclass(StateMachine.class).getDeclaredConstructor();
+            Class<? extends StateMachine> type =
+                    Class.forName(classAndVersion[0]).asSubclass(StateMachine.class);
+            constructor =
+                    arguments.length == 0 ? type.getDeclaredConstructor() : type.getDeclaredConstructor(String.class);
             constructor.setAccessible(true);
         } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
             throw CommandFailed.usage(
                     "the state machine " + name + " cannot be loaded: " + e,
-                    "a class in --classpath that implements StateMachine and has a constructor without parameters");
+                    "a class in --classpath that implements StateMachine and has a constructor without parameters,"
+                            + " or CLASS:VERSION if its constructor takes the version as a String");
         }
         return () -> {
             try {
-                return constructor.newInstance();
+                return constructor.newInstance(arguments);
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("the constructor of " + name + " has failed", e);
             }

@@ -38,8 +38,20 @@ class BadCommandTest {
     static final class Ledger extends TypedStateMachine<Add, Long> {
         private StateMap<Long> balances;
 
+        private final String version;
+
         Ledger() {
+            this("1");
+        }
+
+        Ledger(String version) {
             super(CODEC);
+            this.version = version;
+        }
+
+        @Override
+        public String version() {
+            return version;
         }
 
         @Override
@@ -91,7 +103,8 @@ class BadCommandTest {
         String state = "inspect state ./c/node-1 --group ledger --key alice -o json";
         assertThat(run(state).object()).containsEntry("value", 0L);
         assertThat(run(state + " --at " + before).exits(8).err()).contains("--machine ledger=CLASS");
-        assertThat(run(state + " --at " + before + CODE).object())
+        assertThat(run(state + " --at " + before + CODE + ":2").exits(8).err()).contains("version");
+        assertThat(run(state + " --at " + before + CODE + ":1" + CODE + ":2").object())
                 .containsEntry("value", 100L)
                 .containsEntry("index", before);
 
