@@ -1,6 +1,7 @@
 package io.concordat.api;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.ReadOnlyState;
 
 /**
  * A state machine's part of the replicated state: an ordered map of bytes. Use it only on the thread that calls the
@@ -8,6 +9,14 @@ import io.concordat.bytes.Bytes;
  * the state hash.
  */
 public interface KeyedState extends View {
+    /**
+     * Lets any thread open a {@link StateMap} or {@link StateTimers} on a frozen view, with the same names and codecs
+     * as in the machine. Writes throw {@link IllegalStateException}. It copies nothing, and never closes the view.
+     */
+    static KeyedState readOnly(View view) {
+        return new ReadOnlyState(view);
+    }
+
     void put(Bytes key, Bytes value);
 
     /** Returns whether the key existed. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A map with typed keys in the keyed state, in the order of its keys. {@link StateMap#sorted} makes one. Use it only on
- * the thread that calls the machine.
+ * the thread that calls the machine; other threads open their own on {@link KeyedState#readOnly}.
  *
  * <pre>{@code
  * SortedStateMap<Long, Order> orders =

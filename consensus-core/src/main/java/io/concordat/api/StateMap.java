@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A map from names to values in the keyed state. Snapshots, state hashes and rollback work without further code.
- * Several maps with different names can share one state. Use it only on the thread that calls the machine. For keys of
- * other types, see {@link #sorted}.
+ * Several maps with different names can share one state. Use it only on the thread that calls the machine; other
+ * threads open their own on {@link KeyedState#readOnly}. For keys of other types, see {@link #sorted}.
  */
 public final class StateMap<V> {
     private final SortedStateMap<String, V> map;

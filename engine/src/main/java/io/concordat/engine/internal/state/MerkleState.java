@@ -5,7 +5,7 @@ import io.concordat.api.KeyedState;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.legacy.BucketState;
-import io.concordat.engine.internal.state.ScopedView.ScopedState;
+import io.concordat.runtime.internal.ScopedView.ScopedState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

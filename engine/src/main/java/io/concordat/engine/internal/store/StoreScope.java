@@ -4,7 +4,7 @@ import io.concordat.api.Codec;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.state.ScopedView.ScopedState;
+import io.concordat.runtime.internal.ScopedView.ScopedState;
 import io.concordat.runtime.internal.WatchedState;
 
 /**

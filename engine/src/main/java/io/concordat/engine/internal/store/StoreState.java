@@ -7,7 +7,7 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.KeyedStore;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.state.ScopedView.ScopedState;
+import io.concordat.runtime.internal.ScopedView.ScopedState;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;

@@ -14,6 +14,7 @@ import io.concordat.api.Query;
 import io.concordat.api.SortedStateMap;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
+import io.concordat.api.View;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
@@ -100,6 +101,7 @@ class KeyedStoreMachineTest {
                     return onAnotherThread(() -> act(Bytes.utf8("store")));
                 }
                 case "constructed" -> constructed.entries(BY_TEXT);
+                case "early", "late" -> opened.put(0L, request.toUtf8());
                 case "opened" -> opened.entries(BY_TEXT);
                 case "created" -> map().entries(BY_TEXT);
                 case "caught" -> {
@@ -148,6 +150,25 @@ class KeyedStoreMachineTest {
     private BundleResult apply(Bundle bundle) {
         last = LogChain.append(last.hash(), 1, Batch.of(last.index() + 1, 0, 0, List.of(bundle)), TestGroup.CONTEXT);
         return group.apply(last).results().get(0);
+    }
+
+    @Test
+    void aReaderOpensATypedMapOnItsView() {
+        start(8);
+        run(client.commands(1, "early"));
+        try (View view = store.state().freeze();
+                View ofLiveState = KeyedState.readOnly(store.state()).freeze()) {
+            assertThat(run(client.commands(2, "late"))).isEqualTo("earlylate");
+            for (View frozen : List.of(view, ofLiveState)) {
+                KeyedState state = KeyedState.readOnly(frozen).scoped(TEXT);
+                SortedStateMap<Long, String> map = StateMap.sorted(state, "m", KeyCodec.LONG, Codec.UTF8);
+                state.freeze().close();
+
+                assertThat(map.get(0L)).isEqualTo("early");
+                assertThatThrownBy(() -> map.put(1L, "x")).hasMessageContaining("read-only");
+                assertThatThrownBy(() -> map.remove(0L)).hasMessageContaining("read-only");
+            }
+        }
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.concordat.engine.internal.state;
+package io.concordat.runtime.internal;
 
 import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
