@@ -103,7 +103,9 @@ public final class Overlap {
     }
 
     private long gapNanos(long now) {
-        boolean busy = lateShare > BUSY_SHARE || now < busyUntil;
+        // Seven trips through a long queue, such as that of a slow state machine, would take seconds.
+        boolean longQueue = queuedNanos > fastestNanos + BUSY_GAP_NANOS;
+        boolean busy = longQueue || lateShare > BUSY_SHARE || now < busyUntil;
         return Math.max(fastestNanos / SENDS_PER_TRIP, busy ? Math.max(BUSY_GAP_NANOS, queuedNanos) : LEAST_GAP_NANOS);
     }
 

@@ -42,13 +42,15 @@ class OverlapTest {
     }
 
     @Test
-    void onePauseIsNoQueue() {
+    void aLongDelayStopsOverlapAtOnceButOnlyUntilAPromptAnswer() {
         answer(3, 8, 1);
         now += 100 * MILLI;
         for (int i = 0; i < Overlap.MOST; i++) {
             overlap.answered(now, (100 - i) * MILLI, Overlap.MOST - i);
         }
+        assertThat(overlap.depth(now)).isZero();
 
+        answer(1, 8, 1);
         assertThat(overlap.depth(now)).isEqualTo(Overlap.MOST);
     }
 
