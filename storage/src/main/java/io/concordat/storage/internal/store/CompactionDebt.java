@@ -48,7 +48,7 @@ final class CompactionDebt {
         }
     }
 
-    /** The tables are small if RocksDB has kept up by itself, but also if they are compressed. So shrinking counts too. */
+    /** Tables are small if RocksDB has kept up by itself, but also if they are compressed. So shrinking counts too. */
     boolean owesAll(long tableBytes) {
         long held = tableBytes < LEAST_BYTES ? 0 : Math.max(tableBytes, mostLiveBytes);
         return Math.min(obsoleteBytes, held - liveBytes) >= Math.max(LEAST_BYTES, liveBytes / 2)
