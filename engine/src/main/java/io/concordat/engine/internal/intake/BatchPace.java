@@ -11,8 +11,8 @@ import io.concordat.runtime.internal.Overlap;
  * had: its clients would otherwise just miss that batch. This wait lasts no longer than the decision took, and only
  * until {@link #ENOUGH_BUNDLES} wait.
  *
- * <p>Without a decision the next batch follows after {@link #LONGEST_WAIT_NANOS}. More batches would only lengthen a queue,
- * so it follows no sooner than {@link WorkWindow#queuedNanos}. Confined to the loop.
+ * <p>Without a decision the next batch follows after {@link #LONGEST_WAIT_NANOS}. More batches would only lengthen a
+ * queue, so it follows no sooner than {@link WorkWindow#queuedNanos}. Confined to the loop.
  */
 public final class BatchPace {
     public static final long LONGEST_WAIT_NANOS = Overlap.BUSY_GAP_NANOS;
