@@ -1,7 +1,9 @@
 package io.concordat.pbft;
 
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * When one member gets again what its beats show as missing. A missing message is usually still queued, not lost, and
@@ -13,7 +15,7 @@ final class Repeats {
     private final long requestNanos;
     private final Map<Subject, Gap> gaps = new EnumMap<>(Subject.class);
     private final OwnWrites writes;
-    private boolean lost;
+    private final Set<Subject> lost = EnumSet.noneOf(Subject.class);
 
     /** What can be missing, and the first wait for it in eighths of T. Long messages wait longer. */
     enum Subject {
@@ -46,12 +48,17 @@ final class Repeats {
 
     /** What was sent until now has not arrived. */
     void allLost() {
-        lost = true;
+        lost.addAll(EnumSet.allOf(Subject.class));
+    }
+
+    /** A newer message has replaced the one that was lost, and leaves on the present connection. */
+    void replaced(Subject subject) {
+        lost.remove(subject);
     }
 
     /** A beat was answered. Later gaps concern messages that were sent over the new connection. */
     void answered() {
-        lost = false;
+        lost.clear();
     }
 
     /** Whether to send {@code subject} now, which the member lacks at this view and index. If so, it counts as sent. */
@@ -66,9 +73,9 @@ final class Repeats {
             gaps.put(subject, new Gap(view, index, now, gap.pause(), gap.afterWrite()));
             return false;
         }
-        if (gap == null || lost) {
+        if (gap == null || lost.contains(subject)) {
             gaps.put(subject, new Gap(view, index, now, first, writes.last()));
-            return lost && subject != Subject.RELAYED_VIEW;
+            return lost.contains(subject) && subject != Subject.RELAYED_VIEW;
         }
 
         if (now - gap.since() < gap.pause()) {

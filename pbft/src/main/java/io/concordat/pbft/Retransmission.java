@@ -64,6 +64,7 @@ final class Retransmission {
         if (newest != ofView) {
             ofView = newest;
             ofViewAfterWrite = core.writes.last();
+            repeats.values().forEach(member -> member.replaced(Subject.VIEW));
         }
     }
 
