@@ -149,15 +149,6 @@ public interface HostRuntime extends AutoCloseable {
         }
 
         /**
-         * For a task that wakes a thread which will need this loop next. If the task runs on a caller's thread, {@code
-         * wakeUp} runs when that caller has left the loop, and otherwise at once. A woken thread often takes the core
-         * of the one that woke it, and would find the loop busy.
-         */
-        default void onLeaving(Runnable wakeUp) {
-            wakeUp.run();
-        }
-
-        /**
          * Runs {@code task} as a task of this loop on the caller's thread, or not at all if the loop has other work.
          * Its exceptions go to the caller. Returns whether it has run.
          */

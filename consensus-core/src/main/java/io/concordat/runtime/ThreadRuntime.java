@@ -196,9 +196,6 @@ public final class ThreadRuntime implements HostRuntime {
         /** The caller that runs its own task now. Not volatile: a thread only compares it with itself. */
         private @Nullable Thread caller;
 
-        /** What that caller does when it has released the loop. */
-        private @Nullable List<Runnable> wakeUps;
-
         private volatile boolean waiting;
         private volatile boolean asleep;
         private volatile boolean closing;
@@ -220,24 +217,8 @@ public final class ThreadRuntime implements HostRuntime {
             if (outlived) {
                 runLateTasks();
             } else if (asleep) {
-                onLeaving(this::wake);
+                LockSupport.unpark(thread);
             }
-        }
-
-        @Override
-        public void onLeaving(Runnable wakeUp) {
-            if (!runsCurrentThread()) {
-                wakeUp.run();
-                return;
-            }
-            if (wakeUps == null) {
-                wakeUps = new ArrayList<>();
-            }
-            wakeUps.add(wakeUp);
-        }
-
-        private void wake() {
-            LockSupport.unpark(thread);
         }
 
         @Override
@@ -294,7 +275,7 @@ public final class ThreadRuntime implements HostRuntime {
                 add(timer);
                 // The thread sleeps until the earliest timer, so a later one need not wake it.
                 if (asleep && timers.peek() == timer) {
-                    onLeaving(this::wake);
+                    LockSupport.unpark(thread);
                 }
             } else {
                 execute(() -> add(timer));
@@ -358,14 +339,9 @@ public final class ThreadRuntime implements HostRuntime {
         }
 
         private void release() {
-            List<Runnable> due = wakeUps;
-            wakeUps = null;
             busy.set(false);
             if (waiting) {
-                wake();
-            }
-            if (due != null) {
-                due.forEach(this::guarded);
+                LockSupport.unpark(thread);
             }
         }
 

@@ -62,26 +62,6 @@ class ThreadRuntimeTest {
     }
 
     @Test
-    void aWakeUpFollowsTheTaskOfACallerAndItsSubmittedTasksStillRun() throws Exception {
-        Loop loop = runtime.newLoop("borrowed");
-        List<String> order = new ArrayList<>();
-        CountDownLatch later = new CountDownLatch(2);
-        Runnable task = () -> {
-            loop.onLeaving(() -> order.add("wake-up"));
-            loop.execute(later::countDown);
-            loop.schedule(0, later::countDown);
-            order.add("task");
-        };
-        while (!loop.tryHere(task)) {
-            Thread.onSpinWait();
-        }
-        loop.onLeaving(() -> order.add("outside"));
-
-        assertThat(order).containsExactly("task", "wake-up", "outside");
-        assertThat(later.await(30, TimeUnit.SECONDS)).isTrue();
-    }
-
-    @Test
     void tasksAfterTheEndOfALastingLoopRunOnTheCallersThread() {
         Loop lasting = runtime.newLastingLoop("lasting");
         Loop other = runtime.newLoop("other");

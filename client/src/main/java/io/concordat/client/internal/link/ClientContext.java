@@ -101,11 +101,9 @@ public final class ClientContext {
 
     /** As below, on the thread that waits for {@code result} if there is one. */
     public void deliver(CompletableFuture<?> result, Runnable completion) {
-        loop.onLeaving(() -> {
-            if (!CallFuture.handToWaiter(result, completion)) {
-                deliver(completion);
-            }
-        });
+        if (!CallFuture.handToWaiter(result, completion)) {
+            deliver(completion);
+        }
     }
 
     /** Runs callbacks outside the loop. */
