@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.ClusterClient;
 import io.concordat.simulation.internal.clients.EmbeddedMember;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -118,6 +119,33 @@ class EmbeddedReadsTest {
             cluster.pass(1);
         }
         assertThat(all.stream().map(cluster::await)).allMatch(millis -> millis < 1.1 * roundTrip);
+    }
+
+    @Test
+    void readsOfAFollowerInAnotherZoneDoNotWaitForEachOther() {
+        start(0, 20);
+        delay(own.number, leader, 2);
+        delay(leader, own.number, 2);
+        assertThat(slowdownAtTheFollower(cluster.client(0))).isLessThan(1.1);
+    }
+
+    @Test
+    void readsOverlapAtOnceWhenADistantLeaderReplacesANearOne() {
+        start(0, 20);
+        ClusterClient client = cluster.client(0);
+        delay(own.number, leader, 0);
+        delay(leader, own.number, 0);
+        reads(5);
+
+        int distant = own.number % 3 + 1;
+        assertThat(cluster.transfer(leader, 0, distant)).isEqualTo(distant);
+
+        assertThat(slowdownAtTheFollower(client)).isLessThan(1.1);
+    }
+
+    private double slowdownAtTheFollower(ClusterClient client) {
+        return new SpacedCalls(cluster.world, () -> client.query(Bytes.EMPTY, own.number, CrowdedCluster.LONG))
+                .slowdown(MILLI / 5);
     }
 
     @Test

@@ -1,12 +1,13 @@
 package io.concordat.simulation;
 
+import static io.concordat.simulation.ScriptedChanges.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
-import java.util.ArrayList;
+import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -35,8 +36,7 @@ class LightLoadTest {
     @ValueSource(strings = {"raft", "pbft"})
     void aCommandTakesLittleLongerThanALoneOne(String protocol) {
         start(protocol);
-        ClientSession session =
-                cluster.await(client.openSession(CrowdedCluster.LONG.dividedBy(2), CrowdedCluster.LONG));
+        ClientSession session = session();
         assertThatCallsOverlap(() -> session.submit(Bytes.EMPTY, CrowdedCluster.LONG));
     }
 
@@ -46,15 +46,27 @@ class LightLoadTest {
         assertThatCallsOverlap(this::read);
     }
 
+    @Test
+    void pbftReadsThatWaitForWritesDoNotWaitForEachOther() {
+        start("pbft");
+        keepWriting(session());
+        cluster.pass(300);
+        SpacedCalls reads = new SpacedCalls(cluster.world, this::read);
+        long lone = reads.sortedNanos(21, 41 * MILLI).get(10);
+
+        assertThat(reads.sortedNanos(81, MILLI).get(40)).isLessThan(lone * 21 / 20);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void overlappingRoundsSoonAvoidASilentFollower(int follower) {
         start("raft");
-        long usual = sortedNanos(this::read, 41, 3).get(20);
+        SpacedCalls reads = new SpacedCalls(cluster.world, this::read);
+        long usual = reads.sortedNanos(41, 3 * MILLI).get(20);
 
         cluster.silence((leader + follower) % 3 + 1);
 
-        List<Long> nanos = sortedNanos(this::read, 81, 3);
+        List<Long> nanos = reads.sortedNanos(81, 3 * MILLI);
         assertThat(nanos.get(40)).isLessThan(usual * 12 / 10);
         assertThat(nanos.get(80)).isLessThan(3 * usual);
     }
@@ -63,21 +75,16 @@ class LightLoadTest {
         return client.query(Bytes.EMPTY, CrowdedCluster.LONG);
     }
 
-    private void assertThatCallsOverlap(Supplier<CompletableFuture<Outcome>> call) {
-        long lone = sortedNanos(call, 5, 100).get(2);
-        assertThat(sortedNanos(call, 81, 2).get(40)).isLessThan(lone * 12 / 10);
+    private ClientSession session() {
+        return cluster.await(client.openSession(CrowdedCluster.LONG.dividedBy(2), CrowdedCluster.LONG));
     }
 
-    private List<Long> sortedNanos(Supplier<CompletableFuture<Outcome>> call, int calls, long millisApart) {
-        List<CompletableFuture<Long>> times = new ArrayList<>();
-        while (times.size() < calls) {
-            long began = cluster.now();
-            times.add(call.get().thenApply(outcome -> {
-                assertThat(outcome).isInstanceOf(Outcome.Reply.class);
-                return cluster.now() - began;
-            }));
-            cluster.pass(millisApart);
-        }
-        return times.stream().map(cluster::await).sorted().toList();
+    private void keepWriting(ClientSession session) {
+        CompletableFuture<Outcome> unused = session.submit(Bytes.EMPTY, CrowdedCluster.LONG);
+        cluster.world.time.after(3 * MILLI, null, Activity.WORKLOAD, () -> keepWriting(session));
+    }
+
+    private void assertThatCallsOverlap(Supplier<CompletableFuture<Outcome>> call) {
+        assertThat(new SpacedCalls(cluster.world, call).slowdown(2 * MILLI)).isLessThan(1.2);
     }
 }

@@ -4,6 +4,7 @@ import static io.concordat.simulation.ScriptedChanges.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
+import io.concordat.runtime.internal.Overlap;
 import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import io.concordat.simulation.internal.clients.SimulatedClient;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
@@ -56,10 +57,29 @@ class ReadReplicaTest {
     /** Returns the milliseconds that it takes. */
     private long read() {
         long began = script.cluster.time.now();
+        assertThat(script.await(beginRead())).isInstanceOf(Outcome.Reply.class);
+        return (script.cluster.time.now() - began) / MILLI;
+    }
+
+    private CompletableFuture<Outcome> beginRead() {
         CompletableFuture<Outcome> answered = new CompletableFuture<>();
         client.readAt(replica.number, 10_000 * MILLI, answered::complete);
-        assertThat(script.await(answered)).isInstanceOf(Outcome.Reply.class);
-        return (script.cluster.time.now() - began) / MILLI;
+        return answered;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void readsOfADistantReplicaDoNotWaitForEachOther(String protocol) {
+        start(ScriptedChanges.plan(protocol));
+        for (int voter = 1; voter < replica.number; voter++) {
+            script.cluster.network.link(replica.number, voter).faults().delayNanos = 40 * MILLI;
+        }
+        script.pass(Overlap.MEMORY_NANOS / MILLI);
+        long before = answers();
+
+        assertThat(new SpacedCalls(script.cluster, this::beginRead).slowdown(2 * MILLI))
+                .isLessThan(1.1);
+        assertThat(answers() - before).isGreaterThan(80);
     }
 
     @ParameterizedTest

@@ -11,12 +11,12 @@ package io.concordat.runtime.internal;
  * ms for its bundle. When answers begin to take 60 ms, it waits for one of them.
  *
  * <p>The rule only permits additional sends. So a peer that delays its answers can at worst turn it off, or cause
- * {@link #MOST} sends in flight. Pure.
+ * the sends of two trips to be in flight. Pure.
  */
 public final class Overlap {
     private static final int SENDS_PER_TRIP = 8;
 
-    /** In flight. Sends for two trips without an answer show a stall. */
+    /** Of bundles or batches in flight. Sends for two trips without an answer show a stall. */
     public static final int MOST = 2 * SENDS_PER_TRIP;
 
     /** After this time, a link that has become slower no longer counts as a queue. */
@@ -25,7 +25,7 @@ public final class Overlap {
     /** Even a busy member can afford sends that are so far apart. */
     public static final long BUSY_GAP_NANOS = 20_000_000;
 
-    /** A send costs all members together about so much work, which a shorter wait is not worth. */
+    /** A batch costs all members together about so much work, which a shorter wait is not worth. */
     private static final long LEAST_GAP_NANOS = 1_000_000;
 
     /** Even at a light load, a few requests wait for a sync that began just before they came. */
@@ -42,14 +42,33 @@ public final class Overlap {
     /** A saturated resource delays nearly every trip, while random arrivals delay some even at a light load. */
     private static final double BUSY_SHARE = 0.75;
 
+    /** A round of reads needs no sync and no entry in the log, so that many cost about as much as one batch. */
+    private static final int ROUNDS_PER_BATCH = 4;
+
+    /** How many times more often than a batch this kind of send may leave while no queue shows. */
+    private final int frequency;
+
     private long fastestNanos;
-    private long fastestAt;
+    private long confirmedAt;
     private long measuredSince;
     private long queuedNanos;
     private long judgedAt = Long.MIN_VALUE;
     private double lateShare;
     private long busyUntil = Long.MIN_VALUE;
     private long gapSince;
+
+    private Overlap(int frequency) {
+        this.frequency = frequency;
+    }
+
+    /** For bundles and batches. */
+    public static Overlap ofCommands() {
+        return new Overlap(1);
+    }
+
+    public static Overlap ofReads() {
+        return new Overlap(ROUNDS_PER_BATCH);
+    }
 
     /** The gap to the next send counts from now. */
     public void beginGap(long now) {
@@ -58,13 +77,14 @@ public final class Overlap {
 
     /** A send was answered after {@code nanos}. With its own, so many {@code requests} were in flight. */
     public void answered(long now, long nanos, long requests) {
-        boolean outdated = fastestNanos == 0 || now - fastestAt > MEMORY_NANOS;
-        if (outdated) {
-            measuredSince = now;
-        }
-        if (outdated || nanos <= fastestNanos) {
+        // An answer that is almost as fast confirms the travel time, and saves the pause of a new measurement.
+        if (fastestNanos != 0 && nanos <= fastestNanos + fastestNanos / SENDS_PER_TRIP) {
+            fastestNanos = Math.max(1, Math.min(fastestNanos, nanos));
+            confirmedAt = now;
+        } else if (fastestNanos == 0 || now - confirmedAt > MEMORY_NANOS) {
             fastestNanos = Math.max(1, nanos);
-            fastestAt = now;
+            confirmedAt = now;
+            measuredSince = now;
         }
         queuedNanos = Math.max(0, nanos - fastestNanos);
         // A pause delays all sends in flight alike, so only one of each trip counts.
@@ -106,7 +126,8 @@ public final class Overlap {
         // Seven trips through a long queue, such as that of a slow state machine, would take seconds.
         boolean longQueue = queuedNanos > fastestNanos + BUSY_GAP_NANOS;
         boolean busy = longQueue || lateShare > BUSY_SHARE || now < busyUntil;
-        return Math.max(fastestNanos / SENDS_PER_TRIP, busy ? Math.max(BUSY_GAP_NANOS, queuedNanos) : LEAST_GAP_NANOS);
+        long least = Math.max(fastestNanos / SENDS_PER_TRIP, LEAST_GAP_NANOS) / frequency;
+        return busy ? Math.max(least, Math.max(BUSY_GAP_NANOS, queuedNanos)) : least;
     }
 
     /** What the last answer took. */

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OverlapTest {
     private static final long MILLI = 1_000_000;
 
-    private final Overlap overlap = new Overlap();
+    private final Overlap overlap = Overlap.ofCommands();
     private long now = -5_000 * MILLI;
 
     @ParameterizedTest
@@ -75,6 +75,16 @@ class OverlapTest {
 
         answer(1, 40, 1);
         assertThat(overlap.depth(now)).isEqualTo(Overlap.MOST);
+    }
+
+    @Test
+    void answersThatAreAlmostAsFastNeedNoNewMeasurement() {
+        answer(3, 80, 1);
+        for (long end = now + 2 * Overlap.MEMORY_NANOS; now < end; ) {
+            answer(1, 85, 1);
+            assertThat(overlap.depth(now)).isEqualTo(Overlap.MOST);
+        }
+        assertThat(overlap.queuedNanos()).isEqualTo(5 * MILLI);
     }
 
     private void answer(int trips, long millis, int requests) {

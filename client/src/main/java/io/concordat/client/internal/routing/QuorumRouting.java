@@ -9,7 +9,7 @@ import io.concordat.client.internal.link.Messages;
 import io.concordat.client.internal.link.Messages.Answer;
 import io.concordat.client.internal.link.NodeConnections;
 import io.concordat.client.internal.link.Setups;
-import io.concordat.client.internal.link.WakeUp;
+import io.concordat.runtime.internal.WakeUp;
 import io.concordat.transport.Frame;
 import java.util.Collection;
 import java.util.SortedMap;

@@ -2,7 +2,7 @@ package io.concordat.client.internal.routing;
 
 import io.concordat.api.Condition;
 import io.concordat.client.internal.link.ClientContext;
-import io.concordat.client.internal.link.WakeUp;
+import io.concordat.runtime.internal.WakeUp;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.Comparator;
 import java.util.List;

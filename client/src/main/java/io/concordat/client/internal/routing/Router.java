@@ -3,7 +3,7 @@ package io.concordat.client.internal.routing;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.NodeConnections;
-import io.concordat.client.internal.link.WakeUp;
+import io.concordat.runtime.internal.WakeUp;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;

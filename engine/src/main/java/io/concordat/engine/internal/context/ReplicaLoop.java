@@ -2,8 +2,10 @@ package io.concordat.engine.internal.context;
 
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.MpscQueue;
+import io.concordat.runtime.internal.WakeUp;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -40,6 +42,11 @@ public abstract class ReplicaLoop {
 
     /** An input has thrown this. The loop has stopped: nothing may continue with a broken invariant. */
     public abstract void failed(Throwable cause);
+
+    /** A timer that makes {@link #afterInputs} run, for work that is held back. */
+    public final WakeUp newWakeUp(Clock clock) {
+        return new WakeUp(loop, clock, () -> post(() -> {}));
+    }
 
     /** Any thread. */
     public final void post(Runnable input) {

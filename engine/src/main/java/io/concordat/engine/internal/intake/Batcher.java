@@ -16,14 +16,13 @@ import io.concordat.engine.internal.intake.PendingBundles.Need;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
-import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.WakeUp;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Turns admitted bundles into proposals and follows them until they are executed. Confined to the loop.
@@ -55,8 +54,7 @@ public final class Batcher {
     private final BatchPace pace = new BatchPace();
     private final WorkWindow window;
     private final Custody custody;
-    private Loop.@Nullable Timer wakeUp;
-    private long wakesAt;
+    private final WakeUp wakeUp;
     private long lastProposal;
     private long lastAccepted;
 
@@ -73,6 +71,7 @@ public final class Batcher {
         this.pending = pending;
         this.progress = progress;
         this.replica = replica;
+        this.wakeUp = replica.newWakeUp(context.clock());
         this.window = pending.backpressure.window;
         this.forwards = new Forwards(pending);
         this.queue = new FairQueue(window, forwards::leftQueue);
@@ -150,13 +149,15 @@ public final class Batcher {
                                     || now >= window.overlapsAt(now));
             List<Entry> batch = room && window.hasRoom() ? nextBatch() : List.of();
             if (batch.isEmpty() && !due) {
-                wakeAfter(now, queue.size() == 0 ? 0 : lingers(now));
+                if (queue.size() > 0) {
+                    wakeUp.by(lingersUntil(now));
+                }
                 return;
             }
             long id = ++lastProposal;
             long queued = Math.min(window.queuedNanos(), LONGEST_WAIT_NANOS);
             pace.proposed(now, batch.size(), hasSeveralSessions(batch), queued);
-            wakeAfter(now, 0);
+            wakeUp.cancel();
             if (!batch.isEmpty()) {
                 proposed.put(id, batch);
             }
@@ -173,26 +174,11 @@ public final class Batcher {
         }
     }
 
-    /** How long until the mere passing of time may permit a batch; 0 if that needs no timer. */
-    private long lingers(long now) {
+    /** When the mere passing of time may permit a batch; {@link Long#MAX_VALUE} if that needs no timer. */
+    private long lingersUntil(long now) {
         long paced = pace.lingers(now);
         long overlapsAt = window.overlapsAt(now);
-        if (overlapsAt == Long.MAX_VALUE || overlapsAt <= now) {
-            return paced;
-        }
-        return paced == 0 ? overlapsAt - now : Math.min(paced, overlapsAt - now);
-    }
-
-    /** Calls {@link #next} after a delay, unless such a call comes by then anyway; 0 takes it back. */
-    private void wakeAfter(long now, long nanos) {
-        if (wakeUp != null && (nanos == 0 || wakesAt - now > nanos)) {
-            wakeUp.cancel();
-            wakeUp = null;
-        }
-        if (nanos > 0 && wakeUp == null) {
-            wakesAt = now + nanos;
-            wakeUp = replica.loop.schedule(nanos, () -> replica.post(() -> wakeUp = null));
-        }
+        return Math.min(paced == 0 ? Long.MAX_VALUE : now + paced, overlapsAt <= now ? Long.MAX_VALUE : overlapsAt);
     }
 
     private static boolean hasSeveralSessions(List<Entry> batch) {

@@ -6,6 +6,8 @@ import io.concordat.engine.internal.intake.Backpressure.ClientShare;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.internal.Overlap;
+import io.concordat.runtime.internal.WakeUp;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.ArrayList;
@@ -20,17 +22,13 @@ import org.jspecify.annotations.Nullable;
  * Confined to the loop.
  */
 public final class PendingReads {
-    /** Open at a time; more would only make each round smaller. */
-    private static final int ROUNDS = 2;
-    /** If the protocol merges them. Further queries wait here, where they can expire. */
-    private static final int MERGED_ROUNDS = 64;
-
-    /** If the leader is distant. A query that is held back would wait longer than if the client had sent it there. */
-    private static final int DISTANT_ROUNDS = 1_024;
-
-    private static final long DISTANT_NANOS = 5_000_000;
+    /** One is answered while the other travels. {@link Overlap} decides on further ones. */
+    private static final int LEAST_ROUNDS = 2;
+    /** Further queries wait here, where they can expire. */
+    private static final int MOST_ROUNDS = 64;
 
     private final Clock clock;
+    private final WakeUp wakeUp;
     private final ClientFrames frames;
     private final Backpressure backpressure;
     private final TreeMap<Long, Round> rounds = new TreeMap<>();
@@ -40,17 +38,9 @@ public final class PendingReads {
     private final TreeMap<Integer, LongConsumer> questions = new TreeMap<>();
 
     private long lastRound;
-    private long lastRoundNanos = DISTANT_NANOS;
-
-    /** How the protocol confirms rounds, which decides how many may be open. */
-    public enum Confirmation {
-        /** Each with its own messages to several members. */
-        SEPARATE,
-        /** All with the same messages, as a Raft leader does. A query that is held back would only miss those. */
-        MERGED,
-        /** Each with one question to the leader. */
-        BY_LEADER
-    }
+    private Overlap overlap = Overlap.ofReads();
+    /** In the open rounds. */
+    private long queriesInFlight;
 
     private record Round(List<Read> queries, List<LongConsumer> questions, long beganAt) {}
 
@@ -81,8 +71,9 @@ public final class PendingReads {
         }
     }
 
-    public PendingReads(ClientFrames frames, Backpressure backpressure, Clock clock) {
+    public PendingReads(ClientFrames frames, Backpressure backpressure, Clock clock, WakeUp wakeUp) {
         this.clock = clock;
+        this.wakeUp = wakeUp;
         this.frames = frames;
         this.backpressure = backpressure;
     }
@@ -103,9 +94,17 @@ public final class PendingReads {
     /**
      * Begins a round for all waiting queries and returns its number; null when none waits or enough rounds are open.
      * Queries that waited too long are refused.
+     *
+     * @param asksOthers whether each round costs messages of its own. If not, holding queries back saves nothing
      */
-    public @Nullable Long nextRound(long now, Confirmation how) {
-        if (noneWaits() || rounds.size() >= mostRounds(how)) {
+    public @Nullable Long nextRound(boolean asksOthers) {
+        if (noneWaits() || rounds.size() >= MOST_ROUNDS) {
+            return null;
+        }
+        long now = clock.monotonicNanos();
+        long due = asksOthers && rounds.size() >= LEAST_ROUNDS ? overlap.nextAt(now, rounds.size()) : now;
+        if (now < due) {
+            wakeUp.by(due);
             return null;
         }
         expire(now);
@@ -113,23 +112,12 @@ public final class PendingReads {
             return null;
         }
         lastRound++;
-        rounds.put(
-                lastRound,
-                new Round(
-                        queue,
-                        questions.isEmpty() ? List.of() : List.copyOf(questions.values()),
-                        clock.monotonicNanos()));
+        rounds.put(lastRound, new Round(queue, questions.isEmpty() ? List.of() : List.copyOf(questions.values()), now));
+        queriesInFlight += queue.size();
+        overlap.beginGap(now);
         questions.clear();
         queue = new ArrayList<>();
         return lastRound;
-    }
-
-    private int mostRounds(Confirmation how) {
-        return switch (how) {
-            case SEPARATE -> ROUNDS;
-            case MERGED -> MERGED_ROUNDS;
-            case BY_LEADER -> lastRoundNanos < DISTANT_NANOS ? ROUNDS : DISTANT_ROUNDS;
-        };
     }
 
     private void expire(long now) {
@@ -143,21 +131,32 @@ public final class PendingReads {
     /** Answers the questions of a confirmed round, and returns its queries; none when it was refused before. */
     public List<Read> serve(long round, long index) {
         Round served = end(round);
+        if (served == null) {
+            return List.of();
+        }
+        long now = clock.monotonicNanos();
+        overlap.answered(
+                now, now - served.beganAt(), queriesInFlight + served.queries().size());
         served.questions().forEach(question -> question.accept(index));
         return served.queries();
     }
 
-    private Round end(long round) {
+    private @Nullable Round end(long round) {
         Round ended = rounds.remove(round);
-        if (ended == null) {
-            return new Round(List.of(), List.of(), 0);
-        }
-        lastRoundNanos = clock.monotonicNanos() - ended.beganAt();
+        queriesInFlight -= ended == null ? 0 : ended.queries().size();
         return ended;
     }
 
     public void refuse(long round, int leader) {
-        answer(end(round).queries(), new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", leader, true));
+        Round refused = end(round);
+        if (refused != null) {
+            answer(refused.queries(), new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", leader, true));
+        }
+    }
+
+    /** The way to another leader may be longer, which would pass for a queue. */
+    public void leaderChanged() {
+        overlap = Overlap.ofReads();
     }
 
     public void refuseAll(ClientFrames.Refusal why) {
@@ -166,6 +165,7 @@ public final class PendingReads {
         questions.clear();
         queue.clear();
         rounds.clear();
+        queriesInFlight = 0;
         answer(all, why);
     }
 

@@ -137,7 +137,7 @@ public final class Replica extends ReplicaLoop {
         this.backpressure =
                 new Backpressure(context.limits(), context.parts().pendingBudget(setup), context.parts().counters);
         PendingBundles pending = new PendingBundles(context.frames(), context.limits(), backpressure);
-        this.reads = new PendingReads(context.frames(), backpressure, clock);
+        this.reads = new PendingReads(context.frames(), backpressure, clock, newWakeUp(clock));
         this.applier = new Applier(context, start, pending.routes(), new FromApplier());
         this.continuing = Math.max(applier.applied(), context.boundary().index() + 1);
         this.gate = new ApplyGate(context, applier);
@@ -502,6 +502,7 @@ public final class Replica extends ReplicaLoop {
         }
         LeaderLog.changed(context, before, change);
         batcher.roleChanged(before);
+        reads.leaderChanged();
         if (before.role().leads() && !change.role().leads()) {
             reads.refuseAll(new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", change.leader(), true));
         }
@@ -513,26 +514,18 @@ public final class Replica extends ReplicaLoop {
         placement.afterInputs();
         leaderWork.afterInputs(role.term());
         batcher.next(now);
-        PendingReads.Confirmation how = confirmationOfReads();
-        Long round = reads.nextRound(now, how);
+        // A PBFT voter confirms a read by itself, and a Raft leader paces its own rounds.
+        boolean asksLeader = context.votes() && !context.everyMember() && role.role() == Role.FOLLOWER;
+        boolean asksOthers = asksLeader || !context.votes();
+        Long round = reads.nextRound(asksOthers);
         while (round != null) {
             step(new Event.ReadRequested(round));
-            round = reads.nextRound(now, how);
+            round = reads.nextRound(asksOthers);
         }
-        upToDateFollower = how == PendingReads.Confirmation.BY_LEADER
+        upToDateFollower = asksLeader
                 && applier.applied() >= protocol.catchUpIndex()
                 && progress.durable() >= protocol.status().lastIndex();
         ticker.check();
-    }
-
-    private PendingReads.Confirmation confirmationOfReads() {
-        if (context.everyMember() || !context.votes()) {
-            return PendingReads.Confirmation.SEPARATE;
-        }
-        if (role.role().leads()) {
-            return PendingReads.Confirmation.MERGED;
-        }
-        return role.role() == Role.FOLLOWER ? PendingReads.Confirmation.BY_LEADER : PendingReads.Confirmation.SEPARATE;
     }
 
     private final class FromTicker implements Ticker.Owner {

@@ -1,4 +1,4 @@
-package io.concordat.client.internal.link;
+package io.concordat.runtime.internal;
 
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
