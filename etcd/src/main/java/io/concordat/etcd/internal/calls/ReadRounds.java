@@ -1,72 +1,91 @@
 package io.concordat.etcd.internal.calls;
 
 import io.concordat.etcd.internal.state.EtcdError;
-import io.concordat.etcd.internal.state.StoreView;
-import java.util.Arrays;
+import io.concordat.runtime.internal.Overlap;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the index that a linearizable read must see. All reads that arrive during one query share the next one: the
- * running one may have been answered before they began. Thread-safe.
+ * Finds the view that a linearizable read must see. A read never joins a running query, which may have been answered
+ * before the read began. The reads that wait share the next query. That begins when none runs, or with the first read
+ * or answer at which {@link Overlap} permits it. Thread-safe.
  */
-final class ReadRounds {
-    private final Supplier<CompletableFuture<StoreView>> query;
-    private @Nullable CompletableFuture<StoreView> running;
-    private @Nullable CompletableFuture<StoreView> next;
+final class ReadRounds<V> {
+    private final Supplier<CompletableFuture<V>> query;
+    private final LongSupplier clock;
+    private final Overlap overlap = Overlap.ofReads();
+    private final List<Round> running = new ArrayList<>();
+    private Round next = new Round();
+
+    private final class Round {
+        final CompletableFuture<V> view = new CompletableFuture<>();
+        int reads;
+        long beganAt;
+    }
 
     /** {@code query} asks the group, and completes with a view of this node that is at least as new as the answer. */
-    ReadRounds(Supplier<CompletableFuture<StoreView>> query) {
+    ReadRounds(Supplier<CompletableFuture<V>> query, LongSupplier clock) {
         this.query = query;
+        this.clock = clock;
     }
 
     /** The result is shared: do not complete or cancel it. */
-    CompletableFuture<StoreView> join() {
-        CompletableFuture<StoreView> round;
+    CompletableFuture<V> join() {
+        Round joined;
         synchronized (this) {
-            if (running != null) {
-                next = next == null ? new CompletableFuture<>() : next;
-                return next;
-            }
-            round = new CompletableFuture<>();
-            running = round;
+            joined = next;
+            joined.reads++;
         }
-        start(round);
-        return round;
+        startIfDue();
+        return joined.view;
     }
 
-    private void start(CompletableFuture<StoreView> round) {
-        Stages.whenDone(query.get(), (view, error) -> {
-            CompletableFuture<StoreView> following = null;
-            synchronized (this) {
-                if (round == running) {
-                    following = next;
-                    running = next;
-                    next = null;
-                }
-            }
-            if (following != null) {
-                start(following);
-            }
-            Stages.complete(round, view, error);
-        });
+    private void startIfDue() {
+        Round round = takeIfDue();
+        if (round != null) {
+            Stages.whenDone(query.get(), (view, error) -> {
+                end(round, error == null);
+                startIfDue();
+                Stages.complete(round.view, view, error);
+            });
+        }
+    }
+
+    private synchronized @Nullable Round takeIfDue() {
+        long now = clock.getAsLong();
+        if (next.reads == 0 || (!running.isEmpty() && now < overlap.nextAt(now, running.size()))) {
+            return null;
+        }
+        Round due = next;
+        next = new Round();
+        due.beganAt = now;
+        running.add(due);
+        overlap.beginGap(now);
+        return due;
+    }
+
+    /** A refusal may come at once, and says nothing about the travel time. */
+    private synchronized void end(Round round, boolean answered) {
+        long reads = running.stream().mapToLong(each -> each.reads).sum();
+        if (running.remove(round) && answered) {
+            long now = clock.getAsLong();
+            overlap.answered(now, now - round.beganAt, reads);
+        }
     }
 
     /** Fails all reads that wait. */
     void abort() {
-        CompletableFuture<StoreView> first;
-        CompletableFuture<StoreView> second;
+        List<Round> all;
         synchronized (this) {
-            first = running;
-            second = next;
-            running = null;
-            next = null;
+            all = new ArrayList<>(running);
+            all.add(next);
+            running.clear();
+            next = new Round();
         }
-        for (CompletableFuture<StoreView> round : Arrays.asList(first, second)) {
-            if (round != null) {
-                round.completeExceptionally(EtcdError.NO_LEADER.exception());
-            }
-        }
+        all.forEach(round -> round.view.completeExceptionally(EtcdError.NO_LEADER.exception()));
     }
 }

@@ -66,7 +66,7 @@ public final class StoreLink {
     private final ServiceLink reads;
     private final ServiceLink writes;
     private final ServiceLink renewals;
-    private final ReadRounds rounds = new ReadRounds(this::query);
+    private final ReadRounds<StoreView> rounds = new ReadRounds<>(this::query, System::nanoTime);
     private final RefusalLog log = new RefusalLog(EtcdStore.NAME, "Such calls of etcd's clients fail at this node.");
     private final long cluster;
     private final int node;
