@@ -76,15 +76,16 @@ public final class Turns {
         List<Point> points = plan.points();
         List<Point> delayed = plan.delayedPoints();
         int allPoints = points.size() + delayed.size();
+        long pause = delayed.isEmpty() ? 0 : Delays.ADAPTATION.toNanos();
         // If the time does not suffice, the warm-up is cut first, but it keeps half of the time.
-        long half = nanosLeft() / 2;
+        long half = (nanosLeft() - pause) / 2;
         for (int pass = 1; pass <= plan.warmUps(); pass++) {
-            if (!fits(points, Math.min(half, nanosFor(plan.passes() * allPoints)))) {
+            if (!fits(points, pause + Math.min(half, nanosFor(plan.passes() * allPoints)))) {
                 break;
             }
             pass("warm-up " + pass, plan.warmingPoints(), true);
         }
-        measure("pass ", points, nanosLeft() / allPoints * delayed.size());
+        measure("pass ", points, pause + (nanosLeft() - pause) / allPoints * delayed.size());
         if (!delayed.isEmpty()) {
             plan.delays().switchOn();
             measure("with the delays, pass ", delayed, 0);
