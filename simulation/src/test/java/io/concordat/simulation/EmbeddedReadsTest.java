@@ -143,6 +143,13 @@ class EmbeddedReadsTest {
         assertThat(slowdownAtTheFollower(client)).isLessThan(1.1);
     }
 
+    @Test
+    void readsStillOverlapWhenTheWayToTheLeaderBecomesLonger() {
+        start(0, 20);
+        delay(own.number, leader, 50);
+        assertThat(slowdownAtTheFollower(cluster.client(0))).isLessThan(1.15);
+    }
+
     private double slowdownAtTheFollower(ClusterClient client) {
         return new SpacedCalls(cluster.world, () -> client.query(Bytes.EMPTY, own.number, CrowdedCluster.LONG))
                 .slowdown(MILLI / 5);

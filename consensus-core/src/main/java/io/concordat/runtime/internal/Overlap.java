@@ -42,11 +42,13 @@ public final class Overlap {
     /** A saturated resource delays nearly every trip, while random arrivals delay some even at a light load. */
     private static final double BUSY_SHARE = 0.75;
 
-    /** A round of reads needs no sync and no entry in the log, so that many cost about as much as one batch. */
+    /** A round of reads needs no sync and no entry in the log, so this many cost about as much as one batch. */
     private static final int ROUNDS_PER_BATCH = 4;
 
-    /** How many times more often than a batch this kind of send may leave while no queue shows. */
-    private final int frequency;
+    /** Of reads in flight. */
+    public static final int MOST_ROUNDS = ROUNDS_PER_BATCH * MOST;
+
+    private final boolean reads;
 
     private long fastestNanos;
     private long confirmedAt;
@@ -57,17 +59,21 @@ public final class Overlap {
     private long busyUntil = Long.MIN_VALUE;
     private long gapSince;
 
-    private Overlap(int frequency) {
-        this.frequency = frequency;
+    private Overlap(boolean reads) {
+        this.reads = reads;
     }
 
     /** For bundles and batches. */
     public static Overlap ofCommands() {
-        return new Overlap(1);
+        return new Overlap(false);
     }
 
+    /**
+     * All gaps are a quarter as long. Rounds are so cheap that a few of them overlap even in a queue, which may be only
+     * jitter or a longer path.
+     */
     public static Overlap ofReads() {
-        return new Overlap(ROUNDS_PER_BATCH);
+        return new Overlap(true);
     }
 
     /** The gap to the next send counts from now. */
@@ -119,15 +125,19 @@ public final class Overlap {
      * queue would pass for distance, and grow with each measurement.
      */
     public int depth(long now) {
-        return now - measuredSince < 2 * fastestNanos ? 0 : (int) (2 * fastestNanos / gapNanos(now));
+        if (now - measuredSince < 2 * fastestNanos) {
+            return 0;
+        }
+        long tripNanos = reads ? lastNanos() : fastestNanos;
+        return (int) Math.min(MOST_ROUNDS, 2 * tripNanos / gapNanos(now));
     }
 
     private long gapNanos(long now) {
         // Seven trips through a long queue, such as that of a slow state machine, would take seconds.
         boolean longQueue = queuedNanos > fastestNanos + BUSY_GAP_NANOS;
         boolean busy = longQueue || lateShare > BUSY_SHARE || now < busyUntil;
-        long least = Math.max(fastestNanos / SENDS_PER_TRIP, LEAST_GAP_NANOS) / frequency;
-        return busy ? Math.max(least, Math.max(BUSY_GAP_NANOS, queuedNanos)) : least;
+        long least = busy ? Math.max(BUSY_GAP_NANOS, queuedNanos) : LEAST_GAP_NANOS;
+        return Math.max(fastestNanos / SENDS_PER_TRIP, least) / (reads ? ROUNDS_PER_BATCH : 1);
     }
 
     /** What the last answer took. */

@@ -25,7 +25,7 @@ public final class PendingReads {
     /** One is answered while the other travels. {@link Overlap} decides on further ones. */
     private static final int LEAST_ROUNDS = 2;
     /** Further queries wait here, where they can expire. */
-    private static final int MOST_ROUNDS = 64;
+    private static final int MOST_ROUNDS = Overlap.MOST_ROUNDS;
 
     private final Clock clock;
     private final WakeUp wakeUp;

@@ -6,20 +6,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the view that a linearizable read must see. A read never joins a running query, which may have been answered
- * before the read began. The reads that wait share the next query. That begins when none runs, or with the first read
- * or answer at which {@link Overlap} permits it. Thread-safe.
+ * before the read began. The reads that wait share the next query. That begins when none runs, or as soon as
+ * {@link Overlap} permits it. Thread-safe.
  */
 final class ReadRounds<V> {
     private final Supplier<CompletableFuture<V>> query;
     private final LongSupplier clock;
+    private final ObjLongConsumer<Runnable> timer;
     private final Overlap overlap = Overlap.ofReads();
     private final List<Round> running = new ArrayList<>();
     private Round next = new Round();
+    private boolean timerIsSet;
 
     private final class Round {
         final CompletableFuture<V> view = new CompletableFuture<>();
@@ -27,10 +30,14 @@ final class ReadRounds<V> {
         long beganAt;
     }
 
-    /** {@code query} asks the group, and completes with a view of this node that is at least as new as the answer. */
-    ReadRounds(Supplier<CompletableFuture<V>> query, LongSupplier clock) {
+    /**
+     * {@code query} asks the group, and completes with a view of this node that is at least as new as the answer.
+     * {@code timer} runs a task after a number of nanoseconds.
+     */
+    ReadRounds(Supplier<CompletableFuture<V>> query, LongSupplier clock, ObjLongConsumer<Runnable> timer) {
         this.query = query;
         this.clock = clock;
+        this.timer = timer;
     }
 
     /** The result is shared: do not complete or cancel it. */
@@ -56,8 +63,16 @@ final class ReadRounds<V> {
     }
 
     private synchronized @Nullable Round takeIfDue() {
+        if (next.reads == 0) {
+            return null;
+        }
         long now = clock.getAsLong();
-        if (next.reads == 0 || (!running.isEmpty() && now < overlap.nextAt(now, running.size()))) {
+        long dueAt = running.isEmpty() ? now : overlap.nextAt(now, running.size());
+        if (now < dueAt) {
+            if (dueAt != Long.MAX_VALUE && !timerIsSet) {
+                timerIsSet = true;
+                timer.accept(this::wakeUp, dueAt - now);
+            }
             return null;
         }
         Round due = next;
@@ -66,6 +81,13 @@ final class ReadRounds<V> {
         running.add(due);
         overlap.beginGap(now);
         return due;
+    }
+
+    private void wakeUp() {
+        synchronized (this) {
+            timerIsSet = false;
+        }
+        startIfDue();
     }
 
     /** A refusal may come at once, and says nothing about the travel time. */

@@ -66,7 +66,7 @@ public final class StoreLink {
     private final ServiceLink reads;
     private final ServiceLink writes;
     private final ServiceLink renewals;
-    private final ReadRounds<StoreView> rounds = new ReadRounds<>(this::query, System::nanoTime);
+    private final ReadRounds<StoreView> rounds = new ReadRounds<>(this::query, System::nanoTime, this::after);
     private final RefusalLog log = new RefusalLog(EtcdStore.NAME, "Such calls of etcd's clients fail at this node.");
     private final long cluster;
     private final int node;
@@ -118,6 +118,10 @@ public final class StoreLink {
             }
         };
         Future<?> unused = loop.scheduleWithFixedDelay(guarded, 0, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void after(Runnable task, long nanos) {
+        Future<?> unused = loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
     }
 
     private void readConfiguration() {

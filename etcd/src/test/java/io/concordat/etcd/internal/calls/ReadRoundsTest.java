@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.etcd.internal.state.EtcdError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -12,8 +13,10 @@ class ReadRoundsTest {
     private static final long MILLI = 1_000_000;
 
     private final List<CompletableFuture<String>> queries = new ArrayList<>();
+    private final TreeMap<Long, Runnable> timers = new TreeMap<>();
     private long now;
-    private final ReadRounds<String> rounds = new ReadRounds<>(this::query, () -> now);
+    private final ReadRounds<String> rounds =
+            new ReadRounds<>(this::query, () -> now, (task, nanos) -> timers.put(now + nanos, task));
 
     private CompletableFuture<String> query() {
         CompletableFuture<String> query = new CompletableFuture<>();
@@ -50,6 +53,21 @@ class ReadRoundsTest {
         queries.get(1).complete("new");
         assertThat(first).isCompletedWithValue("old");
         assertThat(second).isCompletedWithValue("new");
+    }
+
+    @Test
+    void theRestOfABurstLeavesWithoutAFurtherRead() {
+        loneReads(20);
+        var burst = List.of(rounds.join(), rounds.join(), rounds.join());
+        assertThat(queries).hasSize(1);
+        assertThat(timers.firstKey()).isLessThan(now + MILLI);
+
+        now = timers.firstKey();
+        timers.remove(now).run();
+
+        queries.get(1).complete("new");
+        assertThat(burst).map(CompletableFuture::isDone).containsExactly(false, true, true);
+        assertThat(timers).isEmpty();
     }
 
     @Test
