@@ -1,7 +1,8 @@
 /*
- * For --round-trip: round-trip MILLIS makes the loopback device of the run's own network namespace slow. It routes the
- * TCP packets of 127.0.0.1 through a TUN device, and returns each to the kernel after half of MILLIS. Many kernels of
- * virtual machines lack netem, which could do the same. It prints "ready", and then runs until it is killed.
+ * For --round-trip: makes the loopback device of the run's own network namespace slow. It routes the TCP packets of
+ * 127.0.0.1 through a TUN device, and returns each to the kernel after half a round trip. Many kernels of virtual
+ * machines lack netem, which could do the same. It prints "ready". Each line of its input then sets the round trip in
+ * milliseconds, and it ends with that input.
  */
 #define _GNU_SOURCE
 #include <fcntl.h>
@@ -73,11 +74,16 @@ static void return_due(int device) {
     }
 }
 
-int main(int count, char **arguments) {
-    if (count != 2) {
-        return 2;
+static int64_t read_delay(void) {
+    char line[16];
+    if (fgets(line, sizeof line, stdin) == NULL) {
+        exit(0);
     }
-    int64_t delay = atoll(arguments[1]) * 500000;
+    return atoll(line) * 500000;
+}
+
+int main(void) {
+    int64_t delay = 0;
     struct ifreq request = {.ifr_name = "far", .ifr_flags = IFF_TUN | IFF_NO_PI};
     int device = open("/dev/net/tun", O_RDWR | O_NONBLOCK | O_CLOEXEC);
     if (device < 0 || ioctl(device, TUNSETIFF, &request) != 0) {
@@ -94,7 +100,9 @@ int main(int count, char **arguments) {
     for (;;) {
         int64_t left = oldest == NULL ? SECOND : oldest->due - now();
         if (left > 0) {
-            ppoll(&(struct pollfd) {device, POLLIN, 0}, 1, &(struct timespec) {left / SECOND, left % SECOND}, NULL);
+            struct pollfd inputs[] = {{STDIN_FILENO, POLLIN, 0}, {device, POLLIN, 0}};
+            ppoll(inputs, 2, &(struct timespec) {left / SECOND, left % SECOND}, NULL);
+            delay = inputs[0].revents ? read_delay() : delay;
         }
         hold_arrivals(device, delay);
         return_due(device);

@@ -11,6 +11,7 @@ import java.util.Objects;
 /**
  * What a run measures. {@code benchmark/run} checks its options, and passes them as system properties.
  *
+ * @param delays with each of them in turn, the points are measured again
  * @param measured the time of one turn that counts
  * @param limit the time that is left for the whole run
  */
@@ -20,7 +21,7 @@ record Plan(
         List<Point> points,
         int warmUps,
         int passes,
-        Delays delays,
+        List<Delays> delays,
         Duration measured,
         Duration limit) {
     private static final Duration UNLIMITED = Duration.ofDays(365);
@@ -33,7 +34,12 @@ record Plan(
                 pointsOf(suite),
                 number("warm-ups"),
                 number("passes"),
-                new Delays(number("sync-delay"), number("round-trip")),
+                list("round-trip").stream()
+                        .map(Integer::parseInt)
+                        .sorted()
+                        .map(roundTrip -> new Delays(number("sync-delay"), roundTrip))
+                        .filter(delays -> !delays.equals(Delays.NONE))
+                        .toList(),
                 Duration.ofMillis(Math.round(1_000 * Double.parseDouble(text("seconds")))),
                 text("limit").isEmpty() ? UNLIMITED : Duration.ofSeconds(number("limit")));
     }
@@ -82,17 +88,18 @@ record Plan(
         return points.stream().filter(point -> !point.operation().arrives()).toList();
     }
 
-    /** The points that are measured again with a slower disk or network; none without a delay. */
-    List<Point> delayedPoints() {
+    /** The points that are measured again with a slower disk or network. */
+    List<Point> pointsWith(Delays added) {
         return points.stream()
-                .filter(point -> delays.affect(point.operation()))
-                .map(point -> point.with(delays))
+                .filter(point -> added.affect(point.operation()))
+                .map(point -> point.with(added))
                 .toList();
     }
 
     /** Before the measured time of a turn, so that queues are full and sleeping groups are awake. */
-    Duration settling() {
-        return Duration.ofMillis(suite == Suite.GROUPS ? 500 : 200).plusMillis(4L * delays.roundTripMillis());
+    Duration settling(Point point) {
+        return Duration.ofMillis(suite == Suite.GROUPS ? 500 : 200)
+                .plusMillis(4L * point.delays().roundTripMillis());
     }
 
     int connections() {

@@ -46,7 +46,7 @@ public final class Report {
         line("Medians of " + results.passes() + " passes, after " + results.warmUps() + " to warm up. A ratio compares"
                 + " the rate with that of " + reference + " in the same pass.");
         if (results.delayedPasses() > 0) {
-            line("The loads with delays were measured afterwards, in " + results.delayedPasses() + " passes.");
+            line("The loads with delays followed, each in up to " + results.delayedPasses() + " passes.");
         }
         line("During a turn, the other systems took " + number(results.median(Turn::othersPercent), 0)
                 + " % of the cores.");

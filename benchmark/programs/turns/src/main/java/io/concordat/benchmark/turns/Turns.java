@@ -5,8 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,32 +76,44 @@ public final class Turns {
         write(first);
         start();
         List<Point> points = plan.points();
-        List<Point> delayed = plan.delayedPoints();
-        int allPoints = points.size() + delayed.size();
-        long pause = delayed.isEmpty() ? 0 : Delays.ADAPTATION.toNanos();
+        Deque<Delays> later = new ArrayDeque<>(plan.delays());
         // If the time does not suffice, the warm-up is cut first, but it keeps half of the time.
-        long half = (nanosLeft() - pause) / 2;
+        long half = nanosLeft() / 2;
         for (int pass = 1; pass <= plan.warmUps(); pass++) {
-            if (!fits(points, pause + Math.min(half, nanosFor(plan.passes() * allPoints)))) {
+            long needed = pauseNanos(later) + nanosFor(plan.passes() * (points.size() + pointsOf(later)));
+            if (!fits(points, Math.min(half, needed))) {
                 break;
             }
             pass("warm-up " + pass, plan.warmingPoints(), true);
         }
-        measure("pass ", points, pause + (nanosLeft() - pause) / allPoints * delayed.size());
-        if (!delayed.isEmpty()) {
-            plan.delays().switchOn();
-            measure("with the delays, pass ", delayed, 0);
+        measure(Delays.NONE, points, later);
+        DelaySwitch delaySwitch = new DelaySwitch();
+        while (!later.isEmpty()) {
+            Delays delays = later.remove();
+            delaySwitch.set(delays);
+            measure(delays, plan.pointsWith(delays), later);
         }
         for (RunningSystem running : systems) {
             write(line().put("system", running.system.label).put("residentKiB", running.residentKib()));
         }
     }
 
-    private void measure(String title, List<Point> points, long reservedNanos)
+    /** Leaves the points of the {@code later} delays an equal share of the time. */
+    private void measure(Delays delays, List<Point> points, Deque<Delays> later)
             throws IOException, InterruptedException {
+        long share = (nanosLeft() - pauseNanos(later)) / (points.size() + pointsOf(later));
+        long reservedNanos = pauseNanos(later) + share * pointsOf(later);
         for (int pass = 1; pass <= plan.passes() && (pass == 1 || fits(points, reservedNanos)); pass++) {
-            pass(title + pass, points, false);
+            pass("pass " + pass + delays.suffix(), points, false);
         }
+    }
+
+    private int pointsOf(Deque<Delays> later) {
+        return later.stream().mapToInt(delays -> plan.pointsWith(delays).size()).sum();
+    }
+
+    private static long pauseNanos(Deque<Delays> later) {
+        return later.size() * DelaySwitch.ADAPTATION.toNanos();
     }
 
     /** Whether another pass leaves the time that is reserved for later ones. */
