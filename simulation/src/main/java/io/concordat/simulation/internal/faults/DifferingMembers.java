@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.faults;
 
+import io.concordat.api.Condition;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
@@ -174,15 +175,25 @@ public final class DifferingMembers {
         }
     }
 
-    /** Two members that differ give no snapshot to a third one, which could decide between them. */
+    /**
+     * Two members that differ give no snapshot to a third one, which could decide between them. As the manual advises,
+     * the wrong one of the two stops. The third must keep running, even if its outdated state is damaged too.
+     */
     private void stopUndecided() {
         List<SimulatedNode> undecided = cluster.correctNodes().stream()
+                .filter(DifferingMembers::reportsDifference)
                 .filter(node -> groups().mapToObj(node::monitor)
                         .anyMatch(each -> each.damage.present() != 0 && !each.damage.outvoted()))
                 .toList();
         undecided.forEach(SimulatedNode::crash);
         within(undecided.isEmpty() ? 0 : STOPPED, () -> false);
         undecided.forEach(SimulatedNode::start);
+    }
+
+    private static boolean reportsDifference(SimulatedNode node) {
+        return node.host().stream()
+                .flatMap(host -> host.conditions().stream())
+                .anyMatch(condition -> condition.code().equals(Condition.STATES_DIFFER));
     }
 
     private IntStream groups() {
