@@ -102,6 +102,9 @@
     <!-- Error Prone starts anew for each compilation, which takes seconds. It checks the tests in the profile "lint". -->
     <test.source.checks>-proc:none</test.source.checks>
     <test.excluded.groups>nightly</test.excluded.groups>
+    <!-- A flaw in a comment must never fail a user's install. The profile "doclint" checks the comments. -->
+    <doclint>none</doclint>
+    <maven.javadoc.failOnError>false</maven.javadoc.failOnError>
   </properties>
   <dependencyManagement>
     <dependencies>
@@ -370,8 +373,6 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.11.2</version>
           <configuration>
-            <!-- Broken links and HTML fail the build. A comment is written where it says something. -->
-            <doclint>all,-missing</doclint>
             <!-- A leading * matches any number of levels, and any other * matches one. -->
             <excludePackageNames>*.internal:*.internal.*:*.internal.*.*:*.wire:io.concordat.services.*.state</excludePackageNames>
             <detectOfflineLinks>false</detectOfflineLinks>
@@ -572,6 +573,14 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- For CI and releases: broken links and HTML fail the build. A comment is written where it says something. -->
+    <profile>
+      <id>doclint</id>
+      <properties>
+        <doclint>all,-missing</doclint>
+        <maven.javadoc.failOnError>true</maven.javadoc.failOnError>
+      </properties>
     </profile>
     <!-- Sources and Javadoc even with tests, and a bill of materials in CycloneDX: mvn install -Prelease -->
     <profile>

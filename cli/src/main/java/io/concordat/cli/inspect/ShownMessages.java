@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The commands and replies of a group as values for {@link Json}. What cannot be decoded is text or hex. */
+/** The commands and replies of a group as values for JSON. What cannot be decoded is text or hex. */
 public record ShownMessages(List<String> services) {
     static final List<String> BUILT_IN = List.of("counter", "lock", "limiter", "etcd");
 
