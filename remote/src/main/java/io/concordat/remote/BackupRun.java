@@ -2,6 +2,7 @@ package io.concordat.remote;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.Revisions;
 import io.concordat.client.Administration;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClientShutdown;
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
 /** Takes a backup, one group after the other. Blocks. */
 record BackupRun(ClientResources resources, Supplier<Configuration> configuration, Duration timeout) {
     /** Earlier revisions have no etcd users, and later ones need the key of a member for a token. */
-    private static final int REVISION_WITH_FORGEABLE_TOKENS = 4;
+    private static final int REVISION_WITH_FORGEABLE_TOKENS = Revisions.ETCD_USERS;
 
     private static final int ATTEMPTS = 3;
     private static final long PAUSE_NANOS = 200_000_000;

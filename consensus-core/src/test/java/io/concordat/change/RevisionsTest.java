@@ -1,0 +1,54 @@
+package io.concordat.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.change.internal.Revisions;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RevisionsTest {
+    @Test
+    void aReleasedRuleKeepsItsRevision() {
+        assertThat(List.of(Revisions.COUNTER_WINDOWS, Revisions.BUCKET_PER_LIMIT, Revisions.SHARED_SIGNATURES))
+                .containsOnly(3);
+        assertThat(List.of(
+                        Revisions.RIGHTS,
+                        Revisions.LIMIT_WAIVERS,
+                        Revisions.SLEEP_WITH_QUORUM,
+                        Revisions.ETCD_USERS,
+                        Revisions.COMPLAINTS,
+                        Revisions.ENVOY_COSTS,
+                        Revisions.REPLACEABLE_BASE))
+                .containsOnly(4);
+        assertThat(List.of(
+                        Revisions.GROUP_TYPES,
+                        Revisions.LEADER_PRIORITIES,
+                        Revisions.ROTATION,
+                        Revisions.READ_REPLICAS,
+                        Revisions.SEALED_ETCD_TOKENS,
+                        Revisions.ETCD_KEY_HASH,
+                        Revisions.REGULAR_RECORDS))
+                .containsOnly(5);
+        assertThat(List.of(
+                        Revisions.CHARTERS,
+                        Revisions.STATE_OWNERS,
+                        Revisions.BACKUP_OMISSIONS,
+                        Revisions.SMALL_ENTRY_CHARGE,
+                        Revisions.IMPORT_SNAPSHOTS))
+                .containsOnly(6);
+        assertThat(List.of(
+                        Revisions.APPROVALS,
+                        Revisions.CALLER_NAMES,
+                        Revisions.SLOW_PRIMARIES,
+                        Revisions.CHANGES_AS_EXECUTED,
+                        Revisions.CHECKED_REPLAY,
+                        Revisions.STORE_UNDO))
+                .containsOnly(7);
+        assertThat(List.of(
+                        Revisions.UNEXECUTED_BOUND,
+                        Revisions.TYPED_BOUNDS,
+                        Revisions.SIXTEEN_SLOTS,
+                        Revisions.SETTLED_VIEWS))
+                .containsOnly(8);
+    }
+}
