@@ -54,7 +54,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <corretto.version>2.5.0</corretto.version>
@@ -68,7 +68,7 @@
     <micrometer.version>1.18.1</micrometer.version>
     <tomlj.version>2.2.0</tomlj.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- What a program gets that manages no version. It runs with every later jackson-core. -->
     <jackson.cbor.version>2.18.13</jackson.cbor.version>
     <grpc.version>1.85.1</grpc.version>
