@@ -29,6 +29,7 @@ import io.concordat.cli.cluster.StatusCommand.HealthCommand;
 import io.concordat.cli.inspect.InspectCommand;
 import io.concordat.cli.internal.Arguments;
 import io.concordat.cli.internal.DoubtfulArguments;
+import io.concordat.cli.internal.HelpLayout;
 import io.concordat.cli.internal.PathArguments;
 import io.concordat.cli.internal.StandardOutput;
 import io.concordat.cli.lock.LockCommands;
@@ -100,13 +101,13 @@ public final class Main implements Runnable {
 
     private static final String TOUR =
             """
-            concordat replicates one state machine over several nodes; a majority of them suffices.
-              concordat demo                   run a whole cluster in one process, with a crash
-              concordat init c                 create a cluster of three nodes in directory c
+            concordat replicates one state machine over several nodes; a majority suffices.
+              concordat demo                   run a cluster in one process, with a crash
+              concordat init c                 create a cluster of three nodes in ./c
               concordat cluster up c           start the nodes
-              cd c; concordat counter add hits write, through the leader, to a majority of disks
-              concordat status                 show the leader, and whether all states are equal
-              concordat member --help          add, replace and remove nodes while the cluster runs
+              cd c; concordat counter add hits write to a majority of the disks
+              concordat status                 show the leader, and compare the states
+              concordat member --help          add, replace and remove nodes while it runs
               concordat bench --service counter --outstanding 64   measure the speed
               concordat sim --seeds 1..100     run the same code under simulated faults
               concordat cluster down c         stop the nodes; --help lists all commands""";
@@ -203,7 +204,7 @@ public final class Main implements Runnable {
         line.registerConverter(Path.class, PathArguments::place);
         line.registerConverter(String.class, Main::text);
         line.setCaseInsensitiveEnumValuesAllowed(true);
-        line.setUsageHelpWidth(110).setUsageHelpLongOptionsMaxWidth(32);
+        HelpLayout.apply(line);
         line.setColorScheme(CommandLine.Help.defaultColorScheme(
                 Output.colour() ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF));
         line.registerConverter(Duration.class, ClientOptions::duration);

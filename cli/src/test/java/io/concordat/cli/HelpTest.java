@@ -45,7 +45,13 @@ class HelpTest {
         }
         assertThat(file).as("rewrite with -Dconcordat.golden=rewrite").exists();
         assertThat(help).isEqualTo(Files.readString(file));
-        assertThat(help.lines()).allMatch(line -> line.length() <= 110);
+        assertThat(help.lines()).allMatch(line -> line.length() <= 80);
+        assertThat(help.lines()
+                        .dropWhile(line -> !line.matches("Examples?:"))
+                        .skip(1)
+                        .takeWhile(line -> !line.isEmpty()))
+                .as("no example is wrapped like prose")
+                .allMatch(line -> line.startsWith("  "));
     }
 
     @Test

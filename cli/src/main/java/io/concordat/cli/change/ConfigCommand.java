@@ -73,8 +73,9 @@ public final class ConfigCommand {
 
     @Command(
             name = "print",
-            description = "Print the values that are in force, and where they come from. With a node's"
-                    + " directory, print the values in that node's files.")
+            description = "Print the values that are in force, and where they come from; a default that `config docs`"
+                    + " gives only in words has no value here. With a node's directory, print the values in that"
+                    + " node's files.")
     void print(
             @Parameters(paramLabel = "DIR/node-I", arity = "0..1") @Nullable Path home,
             @Mixin ClientOptions target,

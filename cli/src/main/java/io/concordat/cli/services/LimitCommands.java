@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  concordat limit take api --rate 10 --per 1s          at most ten a second, ten at once",
-            "  concordat limit set 'tenant/*' --rate 100 --burst 20 for each name that begins with tenant/",
+            "  concordat limit set 'tenant/*' --rate 100 --burst 20  for each name that begins with tenant/",
             "  concordat limit take tenant/7 || echo 'too many'     exit 5 when the limit is reached",
             "  concordat limit ls tenant/ -o json"
         })
