@@ -224,10 +224,6 @@ abstract class ConfigurationSearch<S> {
         return indexAt[slot];
     }
 
-    final int slotOf(int index) {
-        return slotOf[index];
-    }
-
     final Operation at(int slot) {
         return operations.get(indexAt[slot]);
     }

@@ -313,10 +313,6 @@ public final class RecordLog {
             return epochs.epoch() == 0 ? this : new LogSetup(disk, context, genesis, self, limits, incarnation, epochs);
         }
 
-        long epoch() {
-            return history == null ? 0 : history.epoch();
-        }
-
         /** What the entry at {@code index} was agreed under. */
         GroupContext contextAt(long index) {
             return history == null ? context : history.context(history.epochAt(index));
