@@ -28,7 +28,11 @@ class ArchiveManualTest {
                     .as("the links of %s", copy.relativize(page))
                     .allMatch(link -> Files.exists(page.resolveSibling(link)));
         }
-        assertThat(copy.resolve("README.md")).content().contains("This archive").doesNotContain("$ mvn install");
+        assertThat(copy.resolve("README.md"))
+                .content()
+                .contains("This archive", "(docs/README.md#read-first)")
+                .doesNotContain("$ mvn install");
+        assertThat(copy.resolve("docs/README.md")).content().doesNotContain("in the source tree)");
         assertThat(copy.resolve("docs/understand/jepsen.md")).content().contains("Machine.java` in the source tree)");
         assertThat(List.of("examples/ledger/pom.xml", "SECURITY.md", "raft/README.md", "pbft/trust.md"))
                 .allMatch(file -> Files.exists(copy.resolve(file)));

@@ -50,9 +50,14 @@ class CitationsTest {
     }
 
     @Test
-    void theReadmeLinksToEveryPageOfTheManual() {
+    void theReadmeLeadsToAnIndexOfEveryPageOfTheManual() {
         Path root = SourceTree.root();
-        assertThat(linkedFiles(root.resolve("README.md"))).containsAll(SourceTree.files(root.resolve("docs"), ".md"));
+        Path index = root.resolve("docs/README.md");
+        List<Path> pages = new ArrayList<>(SourceTree.files(root.resolve("docs"), ".md"));
+        pages.remove(index);
+
+        assertThat(linkedFiles(root.resolve("README.md"))).contains(index);
+        assertThat(linkedFiles(index)).containsAll(pages);
     }
 
     private static Stream<Path> linkedFiles(Path page) {
