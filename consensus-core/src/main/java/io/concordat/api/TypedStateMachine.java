@@ -33,6 +33,12 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
         this.ofAllVersions = Objects.requireNonNull(codec, "codec");
     }
 
+    /** The codecs of {@code machine} as of its version, for tools that show its commands and replies. */
+    public static <Q, R> Codec.Pair<Q, R> codecsOf(TypedStateMachine<Q, R> machine) {
+        return new Codec.Pair<>(
+                machine.codecs().requests(), machine.ofAllVersions.replies().asOf(machine.version()));
+    }
+
     /** Chosen at the first use, because {@link #version} may depend on fields that the constructor sets later. */
     private OwnCodecs<Q, R> codecs() {
         OwnCodecs<Q, R> chosen = own;

@@ -6,16 +6,23 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.ChangeFeed;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what listeners get of the batch that is executed. Without a feed it keeps nothing. */
+/** Collects what listeners get of the batch that is executed. Without a receiver it keeps nothing. */
 final class ChangeRecorder {
     private final List<Change> changes = new ArrayList<>();
     private @Nullable ChangeFeed feed;
     private boolean unlisted;
+    private final List<Change> published = new ArrayList<>();
+    private @Nullable Consumer<Change> inspector;
 
     void publishTo(ChangeFeed to) {
         feed = to;
+    }
+
+    void reportPublishedTo(Consumer<Change> to) {
+        inspector = to;
     }
 
     /** Whether {@link #addUnlisted} would tell anything new. */
@@ -30,6 +37,14 @@ final class ChangeRecorder {
         }
     }
 
+    /** A change that the machine has published itself, and that is therefore not in the log. */
+    void addPublished(Change change) {
+        add(change.command(), change.reply());
+        if (inspector != null) {
+            published.add(change);
+        }
+    }
+
     /** The state has changed, and no {@link Change} says how. */
     void addUnlisted() {
         unlisted = true;
@@ -41,11 +56,15 @@ final class ChangeRecorder {
         } else if (feed != null) {
             feed.passed(index);
         }
+        if (inspector != null) {
+            published.forEach(inspector);
+        }
         clear();
     }
 
     void clear() {
         changes.clear();
+        published.clear();
         unlisted = false;
     }
 }

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.api.Changes;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
@@ -137,6 +138,11 @@ public final class GroupMachine {
             }
         }
         user.settled();
+    }
+
+    /** At the end of each batch, {@code inspector} gets the changes that the machine has published itself. */
+    public void reportPublishedTo(Consumer<Changes.Change> inspector) {
+        changes.reportPublishedTo(inspector);
     }
 
     /** As {@link #publishChangesTo}, for a state that continues from the last one that {@code feed} has seen. */

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.restore;
 
+import io.concordat.api.Changes;
 import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.StateMachine;
 import io.concordat.batch.GroupContext;
@@ -61,6 +62,7 @@ public final class LogReplay {
     private final MachineCalls calls;
     private final SnapshotStore store;
     private boolean rewritten;
+    private Consumer<Changes.Change> published = change -> {};
 
     /** What the node runs. */
     public interface Code {
@@ -155,6 +157,11 @@ public final class LogReplay {
         return machine.freeze();
     }
 
+    /** As {@link GroupMachine#reportPublishedTo}. */
+    public void reportPublishedTo(Consumer<Changes.Change> inspector) {
+        published = inspector;
+    }
+
     /** As {@link Result#rewritten}. */
     public boolean rewritten() {
         return rewritten;
@@ -212,6 +219,7 @@ public final class LogReplay {
         }
         if (machine.end() == null) {
             code.executes(name, entry.index());
+            machine.reportPublishedTo(published);
             try {
                 machine.apply(entry, query -> false, results).results().forEach(results);
             } catch (StackOverflowError | InternalError | LinkageError | ServiceConfigurationError e) {

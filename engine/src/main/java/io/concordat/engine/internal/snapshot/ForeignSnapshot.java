@@ -7,10 +7,12 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.Restoration;
 import io.concordat.engine.internal.state.FrozenState;
+import io.concordat.engine.internal.store.StoreEntries;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.function.BiConsumer;
 
 /** A snapshot outside a node's disk, such as in a backup. Its chunks are read when they are needed. Blocks. */
 public final class ForeignSnapshot {
@@ -56,6 +58,19 @@ public final class ForeignSnapshot {
         LoadedSnapshot.each(store, manifest, entries);
     }
 
+    /** Visits the entries of a keyed store. Returns false, and visits nothing, if the machine has no such store. */
+    public boolean eachInStore(BiConsumer<Bytes, Bytes> visitor) throws IOException {
+        Summary durable = manifest.store();
+        if (durable == null || !StoreEntries.match(contentOf(durable), durable)) {
+            return false;
+        }
+        StoreEntries entries = new StoreEntries(contentOf(durable));
+        for (var entry = entries.next(); entry != null; entry = entries.next()) {
+            visitor.accept(entry.getKey(), entry.getValue());
+        }
+        return true;
+    }
+
     private FrozenGroup with(FrozenState keyed) {
         boolean onlyKeyed = manifest.own() == null && manifest.store() == null;
         return new FrozenGroup(manifest.index(), manifest.clusterNanos(), keyed, onlyKeyed ? null : this::copyOwn);
@@ -63,10 +78,12 @@ public final class ForeignSnapshot {
 
     private void copyOwn(OutputStream out) throws IOException {
         Summary durable = manifest.store();
-        int first = manifest.chunks().size();
-        InputStream own = durable == null
-                ? store.ownBytes(manifest)
-                : new PieceStream(first, first + StoreStreams.pieces(durable.bytes()), chunks::read);
+        InputStream own = durable == null ? store.ownBytes(manifest) : contentOf(durable);
         own.transferTo(out);
+    }
+
+    private InputStream contentOf(Summary durable) {
+        int first = manifest.chunks().size();
+        return new PieceStream(first, first + StoreStreams.pieces(durable.bytes()), chunks::read);
     }
 }

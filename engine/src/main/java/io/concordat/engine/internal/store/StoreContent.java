@@ -3,8 +3,6 @@ package io.concordat.engine.internal.store;
 import io.concordat.api.KeyRange;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -21,7 +19,7 @@ public final class StoreContent extends InputStream {
     /** Of a key or a value. */
     static final int MAX_BYTES = 8 << 20;
 
-    private static final int ENTRY = 1;
+    static final int ENTRY = 1;
     private static final int HEADER = 1 + 2 * Integer.BYTES;
     private static final int WRITE_BYTES = 128 << 10;
 
@@ -40,23 +38,14 @@ public final class StoreContent extends InputStream {
 
     /** Fills an empty database from such a stream, which a Byzantine member may have forged. */
     public static StoreTotals copy(InputStream content, StoreDatabase into) throws IOException {
-        DataInputStream in = new DataInputStream(new BufferedInputStream(content));
+        StoreEntries in = new StoreEntries(content);
         StoreTotals totals = new StoreTotals();
         Map<Bytes, @Nullable Bytes> entries = new LinkedHashMap<>();
         int bytes = 0;
-        Bytes last = null;
-        for (int kind = in.read(); kind >= 0; kind = in.read()) {
-            long lengths = in.readLong();
-            Bytes key = field(in, (int) (lengths >> Integer.SIZE));
-            // The digest is collision-resistant only for sets, so a key must not repeat.
-            if (kind != ENTRY || (last != null && key.compareTo(last) <= 0)) {
-                throw new IOException("the content has an entry that is malformed or out of order");
-            }
-            Bytes value = field(in, (int) lengths);
-            totals.change(key, null, value);
-            entries.put(key, value);
-            last = key;
-            bytes += length(key, value);
+        for (var entry = in.next(); entry != null; entry = in.next()) {
+            totals.change(entry.getKey(), null, entry.getValue());
+            entries.put(entry.getKey(), entry.getValue());
+            bytes += length(entry.getKey(), entry.getValue());
             if (bytes > WRITE_BYTES) {
                 into.write(entries);
                 entries.clear();
@@ -65,15 +54,6 @@ public final class StoreContent extends InputStream {
         }
         into.write(entries);
         return totals;
-    }
-
-    private static Bytes field(DataInputStream in, int length) throws IOException {
-        if (length < 0 || length > MAX_BYTES) {
-            throw new IOException("the content has a key or value of " + length + " bytes");
-        }
-        byte[] field = new byte[length];
-        in.readFully(field);
-        return Bytes.wrap(field);
     }
 
     @Override

@@ -45,8 +45,9 @@ public record MemberCode(MemberLogs logs, MachineCatalog catalog, boolean readOn
     public static ConfigRefused storeWouldChange(GroupDefinition group) {
         return ConfigRefused.usage(
                 "the group " + group.name() + " keeps data in a durable store, which executing its log would change",
-                "no --at, --replies or --machine for this group; or ClusterRecovery.until on copies"
-                        + " of the member and its store");
+                "no --at, --replies or --machine for this group. Only ClusterRecovery.until replays a store: run it"
+                        + " on copies of the member and its store. `concordat inspect state BACKUP` shows a"
+                        + " RocksDbStore");
     }
 
     @Override
