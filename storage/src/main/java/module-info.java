@@ -8,6 +8,8 @@ module io.concordat.storage {
 
     exports io.concordat.storage to
             io.concordat.node;
+    exports io.concordat.storage.internal.history to
+            io.concordat.node;
     exports io.concordat.storage.internal.store to
             io.concordat.node;
 }

@@ -64,9 +64,11 @@ public final class MemberProvider implements NodeProvider {
             ConfigKeys.checkAlone(settings);
             ReplaySettings.mistake(Settings.of(settings), machines.keySet()::contains)
                     .ifPresent(LoggerFactory.getLogger(MemberProvider.class)::warn);
-            if (home == null && settings.containsKey("log.store")) {
-                LoggerFactory.getLogger(MemberProvider.class)
-                        .warn("log.store has no effect in memory. Use Concordat.node(directory) to keep the data.");
+            for (String key : settings.keySet()) {
+                if (home == null && key.startsWith("log.")) {
+                    LoggerFactory.getLogger(MemberProvider.class)
+                            .warn("{} has no effect in memory. Use Concordat.node(directory) to keep the data.", key);
+                }
             }
             return new SingleMember(home, machines, Settings.of(settings), failed).start(null);
         } catch (ConfigRefused | MachineFailure | IOException e) {

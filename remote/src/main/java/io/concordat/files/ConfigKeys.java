@@ -46,6 +46,12 @@ public final class ConfigKeys {
             ConfigKey.of(NODE, TEXT, ConfigKey.LOG_STORE, "rocksdb")
                     .means("What holds the log: rocksdb, or segments (preallocated files with direct I/O, which"
                             + " release 0.3 cannot open). After a change, the next start copies the log."),
+            ConfigKey.of(NODE, BYTES, "log.history", "0", "0 to 4096GiB")
+                    .means("The disk space in which the node keeps old commands for inspect --history, for all"
+                            + " groups together. With 0 it keeps none."),
+            ConfigKey.of(NODE, DURATION, "log.history-age", "0s", "0s to 3650d")
+                    .means("The age at which commands are deleted from the history, such as 7d. With 0s, only its"
+                            + " size limits it."),
             ConfigKey.of(NODE, BYTES, "disk.reserve", "256MiB", "0 to 64GiB")
                     .means("The free disk space below which the node accepts no writes. A restart may need as"
                             + " much free space as the write-ahead log occupies."),
@@ -388,10 +394,10 @@ public final class ConfigKeys {
     public static void checkAlone(SortedMap<String, String> values) {
         values.forEach((name, value) -> {
             named(name).check(value);
-            if (!name.matches("(changes|client|limits|raft|replay|snapshot)\\..*|log\\.store")) {
+            if (!name.matches("(changes|client|limits|raft|replay|snapshot)\\..*|log\\.(store|history.*)")) {
                 throw ConfigRefused.usage(
                         name + " has no effect in a group of one",
-                        "a key of changes, client, limits, raft, replay or snapshot, or log.store");
+                        "a key of changes, client, limits, raft, replay or snapshot, or log.store or log.history");
             }
         });
     }

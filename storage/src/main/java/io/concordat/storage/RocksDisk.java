@@ -1,14 +1,21 @@
 package io.concordat.storage;
 
+import io.concordat.batch.LogEntry;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.HistoryKeeper;
 import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.runtime.internal.SideBySide;
 import io.concordat.storage.FileFolder.FreeSpace;
 import io.concordat.storage.internal.FileLog;
+import io.concordat.storage.internal.history.HistoryAppender;
+import io.concordat.storage.internal.history.HistoryLimits;
 import java.io.IOException;
 import java.io.SyncFailedException;
 import java.nio.file.Files;
@@ -26,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A node's disk: the log in its {@link LogStore}, a small file of slots per group. Owns its directory. Thread-safe. */
-public final class RocksDisk implements Disk {
+public final class RocksDisk implements Disk, HistoryKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(RocksDisk.class);
 
     private final DataDirectory directory;
@@ -41,6 +48,7 @@ public final class RocksDisk implements Disk {
     private final WatermarkSyncs syncs = new WatermarkSyncs();
     private final FreeSpace space;
     private boolean closed;
+    private volatile @Nullable HistoryAppender history;
     private volatile @Nullable String failure;
 
     private RocksDisk(DataDirectory directory, FileLog store, boolean sync, FreeSpace space) {
@@ -89,6 +97,24 @@ public final class RocksDisk implements Disk {
         } catch (IOException | RuntimeException | Error e) {
             disk.abandon();
             throw e;
+        }
+    }
+
+    /** Call it at most once, before the replicas start. */
+    public void keepHistory(Bytes cluster, HistoryLimits limits) {
+        history = HistoryAppender.start(directory.path(), cluster, limits, store);
+    }
+
+    /** Empty unless a history is kept. */
+    public Optional<HistoryAppender> history() {
+        return Optional.ofNullable(history);
+    }
+
+    @Override
+    public void keep(EpochHistory epochs, @Nullable Configuration charter, LogEntry entry) {
+        HistoryAppender writer = history;
+        if (writer != null) {
+            writer.keep(epochs, charter, entry);
         }
     }
 
@@ -224,6 +250,7 @@ public final class RocksDisk implements Disk {
         boolean interrupted = false;
         try (directory) {
             folders.values().forEach(FileFolder::close);
+            history().ifPresent(HistoryAppender::close);
             syncs.close();
             // An interrupt would close the channels that the last syncs and the seal need.
             interrupted = Thread.interrupted();

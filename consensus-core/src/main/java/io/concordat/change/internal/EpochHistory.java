@@ -7,6 +7,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.crypto.Verifier;
 import io.concordat.protocol.LogWrite.LogTail;
@@ -82,6 +83,20 @@ public final class EpochHistory {
     public EpochHistory forGroup(int other, long firstEpoch) {
         return new EpochHistory(
                 this, other, firstEpoch, chain.at(firstEpoch), firstEpoch == epoch() ? configuration : null);
+    }
+
+    /**
+     * Only some epochs of a group, from certificates that this member has verified and stored earlier. Nothing is
+     * verified here, and the result is right only for the entries of those epochs. For tools; call it in epoch 0.
+     *
+     * @param charter of the last of these epochs
+     */
+    public EpochHistory excerpt(GroupDefinition of, List<HandoverCertificate> some, @Nullable Configuration charter) {
+        CertificateChain linked = chain;
+        for (HandoverCertificate next : some) {
+            linked = new CertificateChain(linked, next);
+        }
+        return new EpochHistory(this, of.id(), of.since(), linked, charter).stored();
     }
 
     /** This history as it was in an earlier epoch, without the configuration. */

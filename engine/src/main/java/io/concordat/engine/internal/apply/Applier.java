@@ -33,6 +33,7 @@ import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.Routes;
 import io.concordat.engine.internal.intake.PendingReads;
+import io.concordat.engine.internal.log.HistoryKeeper;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
@@ -592,6 +593,9 @@ public final class Applier {
     }
 
     private void applyOne(LogEntry entry) {
+        if (context.setup().disk() instanceof HistoryKeeper keeper) {
+            keeper.keep(context.history(), context.history().configuration(), entry);
+        }
         if (skipped != null) {
             skipped = entry.index() < applied ? new LogTail(entry.term(), entry.index(), entry.hash()) : null;
             return;

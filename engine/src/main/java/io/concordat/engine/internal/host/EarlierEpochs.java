@@ -19,6 +19,7 @@ import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.log.EpochRecords;
+import io.concordat.engine.internal.log.HistoryKeeper;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.Manifest;
@@ -143,6 +144,7 @@ record EarlierEpochs(
                 .name();
         MachineCalls calls = new MachineCalls(group);
         machine.judgeChangesBy(new ChangeJudge(history.upTo(epoch), host.verifier()));
+        Configuration charter = epoch == 0 ? null : charter(epoch);
         while (machine.appliedIndex() < end.index()) {
             List<LogEntry> entries = log.log().read(machine.appliedIndex() + 1, end.index(), READ_BYTES);
             if (entries.isEmpty()) {
@@ -151,6 +153,9 @@ record EarlierEpochs(
                         "entry " + (machine.appliedIndex() + 1) + " of epoch " + epoch + " is missing");
             }
             for (LogEntry entry : entries) {
+                if (host.disk() instanceof HistoryKeeper keeper) {
+                    keeper.keep(history.upTo(epoch), charter, entry);
+                }
                 machine.apply(entry, query -> false, result -> {});
                 requireConfirmed(entry, machine, group, calls);
             }
@@ -177,12 +182,16 @@ record EarlierEpochs(
     }
 
     private HostSetup setup(long epoch) throws StorageException, StartRefused {
+        return epochs.setup(charter(epoch));
+    }
+
+    private Configuration charter(long epoch) throws StorageException {
         Configuration configuration =
                 epoch == 0 ? epochs.first() : EpochRecords.configuration(host.disk(), history.group(), epoch);
         if (configuration == null) {
             throw new StorageException(ErrorCode.STORAGE_FAILED, "the configuration of epoch " + epoch + " is missing");
         }
-        return epochs.setup(configuration.charterOf(history.group()));
+        return configuration.charterOf(history.group());
     }
 
     private MachineSource machines(HostSetup setup, boolean newRules) {

@@ -15,7 +15,7 @@ import io.concordat.protocol.LogWrite.RecordKind;
 import org.jspecify.annotations.Nullable;
 
 /** The log of a stopped node. Nothing is written, so the node can still start on it. Blocks. */
-public final class StoredLog {
+public class StoredLog {
     private final LogSetup setup;
     private final EpochHistory history;
 
@@ -65,6 +65,11 @@ public final class StoredLog {
     /** Null for a log that holds its first entry. */
     public @Nullable LogStart start() throws StorageException {
         return LogContents.mark(setup.disk().store(), history.group());
+    }
+
+    /** An index that is committed whatever the node's stored states show; 0 for a log alone. */
+    public long knownCommitted() {
+        return 0;
     }
 
     /** All entries in their order, each after its link in the chain was verified. */

@@ -31,6 +31,7 @@ import io.concordat.engine.internal.execution.StoreRecord;
 import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.snapshot.Fingerprint;
+import io.concordat.engine.internal.snapshot.ForeignSnapshot;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.engine.internal.snapshot.StoreCheckpoints;
@@ -93,6 +94,21 @@ public final class LogReplay {
 
     /** Begins at the newest stored state that holds no entry after {@code latest}. */
     public LogReplay(Disk disk, StoredLog log, Code code, long latest) throws IOException {
+        this(disk, log, code, store -> new StoredStates(store, log).load(latest));
+    }
+
+    /** Begins at the state in a backup, or without one at the first entry. */
+    public static LogReplay after(@Nullable ForeignSnapshot base, Disk disk, StoredLog log, Code code)
+            throws IOException {
+        return new LogReplay(disk, log, code, own -> base == null ? null : base.loadForReplay());
+    }
+
+    private interface Beginning {
+        @Nullable
+        LoadedSnapshot load(SnapshotStore own) throws IOException;
+    }
+
+    private LogReplay(Disk disk, StoredLog log, Code code, Beginning beginning) throws IOException {
 
         this.log = log;
         this.history = log.history();
@@ -105,7 +121,7 @@ public final class LogReplay {
         this.name = definition().name();
         this.calls = new MachineCalls(name);
         this.store = SnapshotStore.open(disk.snapshots(history.group()), checkpoints);
-        LoadedSnapshot loaded = new StoredStates(store, log).load(latest);
+        LoadedSnapshot loaded = beginning.load(store);
         long index = loaded == null ? 0 : loaded.manifest().index();
         this.epoch = history.epochAt(index + 1);
         Settings agreed = charter().settings();
@@ -132,13 +148,17 @@ public final class LogReplay {
 
     /** No entry after {@code last} reaches the state machine. */
     public static LogReplay upTo(Disk disk, StoredLog log, Code code, long last) throws IOException {
-        LogReplay replay = new LogReplay(disk, log, code, last);
+        return new LogReplay(disk, log, code, last).executeUpTo(last);
+    }
+
+    /** Returns this replay. */
+    public LogReplay executeUpTo(long last) throws StorageException {
         log.each(entry -> {
             if (entry.index() <= last) {
-                replay.execute(entry, result -> {});
+                execute(entry, result -> {});
             }
         });
-        return replay;
+        return this;
     }
 
     /** {@code decided}: by an entry that may not have been executed. */
@@ -255,7 +275,8 @@ public final class LogReplay {
                     "the log was executed under other rules (" + before.changeTo(now) + "). Put the old values back");
         }
         if (executed < record.u64(0)) {
-            throw failed("the snapshot at " + record.u64(0) + " is damaged, and earlier entries had other rules");
+            throw failed("the entries up to " + record.u64(0)
+                    + " had other rules, so an intact snapshot or backup from that index on is needed");
         }
         return executed == record.u64(0);
     }

@@ -40,18 +40,14 @@ public final class LogSurvey {
         this.states = new StoredStates(disk, log);
         this.start = log.start();
         this.stored = states.upTo(Long.MAX_VALUE).map(Manifest::index).orElse(0L);
-        this.last = stored;
+        this.last = Math.max(stored, log.knownCommitted());
         // PBFT appends only what is decided. Raft stores no commit index, but executes only what is committed.
         this.committed = history.roster().byzantine()
                         || history.roster().voters().size() == 1
                 ? Long.MAX_VALUE
                 : ConfirmedStates.read(disk).getOrDefault(history.group(), List.of()).stream()
                         .mapToLong(Fingerprint::index)
-                        .reduce(
-                                Math.max(
-                                        stored,
-                                        history.boundary(history.epoch()).index() + 1),
-                                Math::max);
+                        .reduce(Math.max(last, history.boundary(history.epoch()).index() + 1), Math::max);
     }
 
     /** Returns false for a void entry. */

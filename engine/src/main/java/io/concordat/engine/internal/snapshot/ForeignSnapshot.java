@@ -46,7 +46,12 @@ public final class ForeignSnapshot {
 
     /** With all keyed state in the heap, so that commands can be executed on it. */
     public FrozenGroup loadWhole() throws IOException {
-        return with(LoadedSnapshot.load(store, manifest).state().freeze());
+        return with(loadForReplay().state().freeze());
+    }
+
+    /** As a member loads its own snapshot. Not for a group with a durable store. */
+    public LoadedSnapshot loadForReplay() throws IOException {
+        return LoadedSnapshot.load(store, manifest);
     }
 
     public Manifest manifest() {

@@ -135,6 +135,7 @@ public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
             if (epochs.known().epoch() == 0) {
                 origin.reconcile(data, opened);
             }
+            opened.keepHistory(first.id(), HistorySettings.of(own.settings()));
             return opened;
         } catch (IOException | RuntimeException | Error e) {
             NodeShutdown.closeEach(opened::abandon);

@@ -19,6 +19,7 @@ import io.concordat.files.HostAddress;
 import io.concordat.files.NodeFile;
 import io.concordat.node.internal.code.FirstConfiguration;
 import io.concordat.node.internal.code.MachineCatalog;
+import io.concordat.node.internal.directory.HistorySettings;
 import io.concordat.node.internal.directory.NodeKeys;
 import io.concordat.node.internal.legacy.ReleasedSingleMember;
 import io.concordat.node.internal.process.NodeShutdown;
@@ -134,7 +135,9 @@ public final class SingleMember {
             }
             data = DataDirectory.open(home.resolve(NodeFile.DATA), cluster.id(), SingleMemberFile.MEMBER);
             StoreChange.to(LogStore.named(ConfigKeys.text(settings, "log.store")), data);
-            disk = RocksDisk.open(data, true, 0, fresh -> cluster.format(fresh, SingleMemberFile.MEMBER));
+            RocksDisk opened = RocksDisk.open(data, true, 0, fresh -> cluster.format(fresh, SingleMemberFile.MEMBER));
+            opened.keepHistory(cluster.id(), HistorySettings.of(settings));
+            disk = opened;
         }
         try {
             if (!local.changes()) {

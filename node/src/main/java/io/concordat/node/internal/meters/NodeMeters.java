@@ -3,6 +3,8 @@ package io.concordat.node.internal.meters;
 import io.concordat.api.Condition;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
+import io.concordat.storage.RocksDisk;
+import io.concordat.storage.internal.history.HistoryAppender;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -115,6 +118,7 @@ final class NodeMeters {
     private final ReplicaHost host;
     private final MeterRegistry registry;
     private final Tags ofNode;
+    private final Optional<HistoryAppender> history;
     private final List<Meter> fixed = new ArrayList<>();
     /** Read in {@link #refresh}, so that no scrape waits for a disk. */
     private final Map<NodeGauge, Number> sampled = new ConcurrentHashMap<>();
@@ -127,6 +131,7 @@ final class NodeMeters {
     NodeMeters(HostSetup setup, ReplicaHost host, MeterRegistry registry, List<NodeGauge> gauges) {
         this.host = host;
         this.registry = registry;
+        this.history = setup.disk() instanceof RocksDisk disk ? disk.history() : Optional.empty();
         this.ofNode = Tags.of("node", Integer.toString(setup.self()));
         int any = host.groups().firstKey();
         OF_THE_NODE.forEach(metric -> fixed.add(register(metric, any, ofNode)));
@@ -159,6 +164,7 @@ final class NodeMeters {
     private void registerGroup(int id, String group, List<Meter> fixed) {
         Tags tags = ofNode.and("group", group);
         METRICS.forEach(metric -> fixed.add(register(metric, id, tags)));
+        history.ifPresent(kept -> ofHistory(kept, id).forEach(metric -> fixed.add(register(metric, id, tags))));
         for (String code : CONDITIONS) {
             Metric holds = gauge(
                     "condition",
@@ -181,6 +187,13 @@ final class NodeMeters {
                 id,
                 histogram("request.duration", "from admission to execution at the node that answered", tags, fixed),
                 histogram("apply.duration", "executing one batch", tags, fixed));
+    }
+
+    private static List<Metric> ofHistory(HistoryAppender kept, int group) {
+        return List.of(
+                gauge("history.reach.seconds", "age of the oldest entry in the history", s -> kept.reachSeconds(group)),
+                gauge("history.gaps", "places at which the history lacks entries", s -> kept.gaps(group)),
+                gauge("history.bytes", "disk space of the history", s -> kept.bytes(group)));
     }
 
     private Meter register(Metric metric, int group, Tags tags) {

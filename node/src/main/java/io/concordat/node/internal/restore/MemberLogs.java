@@ -71,6 +71,21 @@ public final class MemberLogs {
         this.entered = Objects.requireNonNull(configuration(main, deciding.epoch()));
     }
 
+    private MemberLogs(MemberLogs of, Configuration entered) {
+        this.disk = of.disk;
+        this.node = of.node;
+        this.file = of.file;
+        this.released = of.released;
+        this.first = of.first;
+        this.deciding = of.deciding;
+        this.entered = entered;
+    }
+
+    /** With the groups and types of another {@link #configuration()}. */
+    MemberLogs as(Configuration configuration) {
+        return new MemberLogs(this, configuration);
+    }
+
     /** Uses the logs while no node can start on them. */
     public interface Reading<T> {
         T from(MemberLogs logs) throws IOException;
@@ -78,21 +93,30 @@ public final class MemberLogs {
 
     /** Changes no byte of {@code home}, which is the directory of a node or of a group of one, or a copy. */
     public static <T> T read(Path home, Consumer<String> warnings, Reading<T> reading) throws IOException {
+        requireMember(home);
+        LocalCluster alone = SingleMemberFile.read(home);
+        try (InspectedDirectory data = new InspectedDirectory(home.resolve(NodeFile.DATA));
+                Disk disk = data.read(warnings)) {
+            ClusterFile file = firstFile(home, alone, disk);
+            return reading.from(new MemberLogs(
+                    disk, data.node(file.id()), file, alone != null && alone.genesisEpoch() > 0 ? alone : null));
+        }
+    }
+
+    static void requireMember(Path home) {
         HomeSwap.requireFinished(home);
         if (!Files.isDirectory(home.resolve(NodeFile.DATA))) {
             throw ConfigRefused.usage(
                     home + " is not the directory of a member", "a directory that contains data/, such as DIR/node-1");
         }
-        LocalCluster alone = SingleMemberFile.read(home);
-        try (InspectedDirectory data = new InspectedDirectory(home.resolve(NodeFile.DATA));
-                Disk disk = data.read(warnings)) {
-            ClusterFile file = alone == null
-                    ? EpochFiles.read(home, ClusterFile.read(home.resolve(ClusterFile.NAME)))
-                            .first()
-                    : alone.file("raft", recordedLimits(disk));
-            return reading.from(new MemberLogs(
-                    disk, data.node(file.id()), file, alone != null && alone.genesisEpoch() > 0 ? alone : null));
-        }
+    }
+
+    /** Epoch 0. {@code alone}: null unless this is a group of one. */
+    static ClusterFile firstFile(Path home, @Nullable LocalCluster alone, Disk disk) throws IOException {
+        return alone == null
+                ? EpochFiles.read(home, ClusterFile.read(home.resolve(ClusterFile.NAME)))
+                        .first()
+                : alone.file("raft", recordedLimits(disk));
     }
 
     /** A group of one gets its first settings from its program. The log has recorded those that decide results. */
@@ -109,6 +133,10 @@ public final class MemberLogs {
 
     int node() {
         return node;
+    }
+
+    Configuration first() {
+        return first;
     }
 
     ClusterFile file() {

@@ -1,0 +1,180 @@
+package io.concordat.storage.internal.history;
+
+import io.concordat.batch.LogEntry;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.HandoverCertificate;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.StoredLog;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the history of one group, as far as it went when it was opened. What is damaged, or has been deleted since,
+ * becomes a gap. Takes no lock and writes nothing. Not thread-safe.
+ */
+public final class GroupHistory {
+    private final List<EntryFile> files = new ArrayList<>();
+    private final SortedMap<Long, List<EntryFile>> epochs = new TreeMap<>();
+    private final Set<HistorySpan> unreadable = new HashSet<>();
+    private final Consumer<String> warnings;
+
+    /** Of the file that was read last, which may have been deleted since. */
+    private @Nullable Configuration recent;
+
+    /** {@code found}: in any order. */
+    public GroupHistory(List<EntryFile> found, Consumer<String> warnings) {
+        this.warnings = warnings;
+        files.addAll(found);
+        files.sort(Comparator.comparingLong(file -> file.indexes().first()));
+        files.forEach(file -> epochs.computeIfAbsent(file.context().epoch(), same -> new ArrayList<>())
+                .add(0, file));
+    }
+
+    /** By the numbers of the groups. Reads only the headers of the files. */
+    public static SortedMap<Integer, GroupHistory> open(Path data, Bytes cluster, Consumer<String> warnings)
+            throws IOException {
+        Map<Integer, List<EntryFile>> found = new HashMap<>();
+        for (Path path : EntryFile.list(data.resolve(EntryFile.FOLDER))) {
+            try {
+                EntryFile file = EntryFile.read(path, cluster);
+                if (file != null) {
+                    found.computeIfAbsent(file.context().group(), same -> new ArrayList<>())
+                            .add(file);
+                }
+            } catch (AccessDeniedException e) {
+                throw e;
+            } catch (IOException | MalformedException e) {
+                warnings.accept(describe(path, e));
+            }
+        }
+        SortedMap<Integer, GroupHistory> groups = new TreeMap<>();
+        found.forEach((group, its) -> groups.put(group, new GroupHistory(its, warnings)));
+        return groups;
+    }
+
+    private static String describe(Path path, Exception e) {
+        return path + " leaves a gap in the history: "
+                + (e instanceof NoSuchFileException ? "it has just been deleted" : e.getMessage()) + ".";
+    }
+
+    /** {@link Long#MAX_VALUE} if there is no entry. */
+    public long first() {
+        return files.isEmpty() ? Long.MAX_VALUE : files.get(0).indexes().first();
+    }
+
+    /** 0 if there is no entry. */
+    public long last() {
+        return files.stream().mapToLong(file -> file.indexes().last()).max().orElse(0);
+    }
+
+    /** As {@link EntryFile#proposed}. */
+    public HistorySpan proposed() {
+        return files.stream()
+                .map(EntryFile::proposed)
+                .filter(span -> !span.isEmpty())
+                .reduce(HistorySpan.EMPTY, (all, next) -> all.with(next.first()).with(next.last()));
+    }
+
+    /** Between the first entry and {@code end}, in order. Damage is included once {@link #each} has met it. */
+    public List<HistorySpan> gaps(long end) {
+        List<HistorySpan> gaps = new ArrayList<>(unreadable);
+        long next = first();
+        for (EntryFile file : files) {
+            gaps.add(new HistorySpan(next, Math.min(end, file.indexes().first() - 1)));
+            next = Math.max(next, file.indexes().last() + 1);
+        }
+        gaps.add(new HistorySpan(next, end));
+        gaps.removeIf(HistorySpan::isEmpty);
+        gaps.sort(Comparator.comparingLong(HistorySpan::first));
+        return gaps;
+    }
+
+    /** The intact entries of the {@code wanted} files up to {@code end}, in order and each once. */
+    public void each(Predicate<EntryFile> wanted, long end, StoredLog.Entries entries) throws StorageException {
+        long next = 0;
+        for (EntryFile file : files) {
+            HistorySpan due = new HistorySpan(
+                    Math.max(next, file.indexes().first()),
+                    Math.min(end, file.indexes().last()));
+            if (!due.isEmpty() && wanted.test(file)) {
+                read(file, due, entries);
+                next = due.last() + 1;
+            }
+        }
+    }
+
+    private void read(EntryFile file, HistorySpan due, StoredLog.Entries entries) throws StorageException {
+        long next = due.first();
+        try (EntryCursor cursor = new EntryCursor(file)) {
+            recent = cursor.epoch().charter();
+            for (LogEntry entry = cursor.next(); entry != null && entry.index() <= due.last(); entry = cursor.next()) {
+                if (entry.index() >= next) {
+                    lacks(next, entry.index() - 1);
+                    next = entry.index() + 1;
+                    entries.next(entry);
+                }
+            }
+        } catch (StorageException ofTheCaller) {
+            throw ofTheCaller;
+        } catch (IOException | MalformedException e) {
+            warnings.accept(describe(file.path(), e));
+        }
+        lacks(next, due.last());
+    }
+
+    private void lacks(long first, long last) {
+        if (first <= last) {
+            unreadable.add(new HistorySpan(first, last));
+        }
+    }
+
+    /** Of the epochs that have a readable file, in order. */
+    public List<HandoverCertificate> certificates() {
+        return epochs.keySet().stream()
+                .flatMap(epoch -> epoch(epoch).map(HistoryEpoch::certificate).stream())
+                .toList();
+    }
+
+    /** Null for epoch 0, and for one without a readable file. */
+    public @Nullable Configuration charter(long epoch) {
+        return recent != null && recent.epoch() == epoch
+                ? recent
+                : epoch(epoch).map(HistoryEpoch::charter).orElse(null);
+    }
+
+    /** That of the newest readable file. */
+    public Optional<HistoryEpoch> newest() {
+        return epochs.keySet().stream()
+                .sorted(Comparator.reverseOrder())
+                .flatMap(epoch -> epoch(epoch).stream())
+                .findFirst();
+    }
+
+    private Optional<HistoryEpoch> epoch(long epoch) {
+        for (EntryFile file : epochs.getOrDefault(epoch, List.of())) {
+            try (EntryCursor cursor = new EntryCursor(file)) {
+                return Optional.of(cursor.epoch());
+            } catch (IOException | MalformedException e) {
+                lacks(file.indexes().first(), file.indexes().last());
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,40 @@
+package io.concordat.storage.internal.history;
+
+/**
+ * How much history a member keeps.
+ *
+ * @param bytes {@code log.history}
+ * @param ageMillis {@code log.history-age}; 0 for no limit
+ * @param reserve {@code disk.reserve}
+ */
+public record HistoryLimits(long bytes, long ageMillis, long reserve) {
+    /** History is deleted file by file, so one file holds at most this part of its size and of its age. */
+    private static final int STEPS = 16;
+
+    /** What may be written before snapshots are refused, which happens at 125% of the reserve. */
+    long spare(long usable) {
+        return usable - reserve - reserve / 4;
+    }
+
+    /**
+     * The size to which a history of {@code held} bytes may grow, or must shrink. It leaves headroom, so that it is
+     * deleted before the log or a snapshot lacks space. A small remainder stays, because deleting it would not help.
+     */
+    long allowed(long held, long usable, long capacity) {
+        long headroom = Math.min(1 << 30, capacity / 8);
+        return Math.min(bytes, Math.max(headroom / 64, held + spare(usable) - headroom));
+    }
+
+    /** Small files let a search skip more. Only a very large history gets larger ones, to limit their number. */
+    static long fileBytes(long allowed) {
+        return Math.min(allowed / STEPS, Math.max(8 << 20, allowed / 4_096));
+    }
+
+    boolean mayAppend(HistorySpan written, long nowMillis) {
+        return ageMillis == 0 || nowMillis - written.first() <= ageMillis / STEPS;
+    }
+
+    boolean expired(HistorySpan written, long nowMillis) {
+        return ageMillis > 0 && nowMillis - written.last() > ageMillis;
+    }
+}

@@ -1,0 +1,246 @@
+package io.concordat.storage.internal.history;
+
+import static io.concordat.engine.internal.epoch.TestEpochs.CLUSTER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.batch.Batch;
+import io.concordat.batch.Bundle;
+import io.concordat.batch.LogEntry;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.engine.disk.InMemoryDisk;
+import io.concordat.engine.internal.epoch.TestEpochs;
+import io.concordat.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a history holds after restarts, damage and lack of space. The test takes the place of the writing thread. */
+class HistoryAppenderTest {
+    private static final long MIB = 1 << 20;
+    private static final long HOUR = 3_600_000;
+    private static final long RESERVE = 16 * MIB;
+    private static final long CAPACITY = 128 * MIB;
+    private static final EpochHistory ORIGIN = TestEpochs.origin(TestEpochs.first("raft", 3));
+
+    @TempDir
+    Path data;
+
+    private final List<String> warnings = new ArrayList<>();
+    private long now = 1_000 * HOUR;
+    private long usedByOthers;
+    private HistoryAppender history;
+
+    @BeforeEach
+    void start() {
+        start(8 * MIB, 0);
+    }
+
+    @Test
+    void entriesThatARestartRepeatsAreStoredOnce() throws Exception {
+        write(0, 1, 20);
+        start();
+        write(0, 11, 30);
+        assertThat(indexes(read(0))).isEqualTo(range(1, 30));
+        assertThat(EntryFile.read(files().get(1), CLUSTER).indexes()).isEqualTo(new HistorySpan(21, 30));
+        assertThat(history.gaps(0)).isZero();
+    }
+
+    @Test
+    void skippedEntriesAreAGapEvenInFilesThatAreNotRead() throws Exception {
+        write(0, 1, 5);
+        write(0, 9, 12);
+        assertThat(read(0).gaps(15)).containsExactly(new HistorySpan(6, 8), new HistorySpan(13, 15));
+        start();
+        history.writeQueued();
+        assertThat(history.gaps(0)).isEqualTo(1);
+    }
+
+    @Test
+    void anAppendThatAKillHasInterruptedLeavesNoGap() throws Exception {
+        write(0, 1, 5);
+        Files.write(files().get(0), new byte[37], StandardOpenOption.APPEND);
+        Files.createFile(files().get(0).resolveSibling(EntryFile.name(0, 2)));
+        start();
+        write(0, 3, 8);
+        assertThat(indexes(read(0))).isEqualTo(range(1, 8));
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void everyChangedOrMissingByteIsANamedGap() throws Exception {
+        for (long first : List.of(1L, 3L, 5L)) {
+            start();
+            LongStream.of(first, first + 1).forEach(index -> history.keep(ORIGIN, null, entry(index, 1)));
+            history.writeQueued();
+        }
+        Path middle = files().get(1);
+        byte[] whole = Files.readAllBytes(middle);
+        for (int at = 0; at < whole.length; at++) {
+            byte[] changed = whole.clone();
+            changed[at] ^= 0x40;
+            for (byte[] content : List.of(changed, Arrays.copyOf(whole, at))) {
+                Files.write(middle, content);
+                GroupHistory kept = read(0);
+                List<Long> all = indexes(kept);
+                assertThat(all).as("byte %d", at).contains(1L, 2L, 5L, 6L).hasSizeLessThan(6);
+                kept.gaps(6).forEach(gap -> all.addAll(range(gap.first(), gap.last())));
+                assertThat(all).as("byte %d", at).containsExactlyInAnyOrderElementsOf(range(1, 6));
+            }
+        }
+        assertThat(warnings).anyMatch(warning -> warning.contains("newer release"));
+    }
+
+    @Test
+    void filesMayBeDeletedUnderTheReaderAndTheWriter() throws Exception {
+        write(0, 1, 5);
+        GroupHistory opened = read(0);
+        DurableFiles.deleteTree(data.resolve(EntryFile.FOLDER));
+        write(0, 6, 9);
+        assertThat(indexes(opened)).isEmpty();
+        assertThat(opened.gaps(5)).containsExactly(new HistorySpan(1, 5));
+        assertThat(indexes(read(0))).isEqualTo(range(6, 9));
+    }
+
+    @Test
+    void theFilesOfAnotherClusterAreNotRead() throws Exception {
+        write(0, 1, 5);
+        assertThat(GroupHistory.open(data, Bytes.utf8("another cluster!"), warnings::add))
+                .isEmpty();
+        assertThat(warnings).singleElement().asString().contains("another cluster");
+    }
+
+    @Test
+    void aQuietGroupOutlastsTheFilesOfABusyOneButNotForEver() throws Exception {
+        start(MIB, 0);
+        write(1, 1, 2);
+        for (int hour = 0; hour < 8; hour++) {
+            now += HOUR;
+            write(0, hour * 50 + 1, hour * 50 + 50);
+            assertThat(used()).isLessThanOrEqualTo(MIB);
+        }
+        assertThat(history.reachSeconds(1)).isEqualTo(8 * 3_600);
+        assertThat(history.reachSeconds(0)).isLessThan(3 * 3_600);
+        assertThat(history.gaps(0)).isZero();
+        now += 1_000 * HOUR;
+        write(0, 401, 700);
+        assertThat(history.bytes(1)).isZero();
+    }
+
+    @Test
+    void oldEntriesExpireWhetherOrNotNewOnesArrive() throws Exception {
+        start(8 * MIB, 4 * HOUR);
+        for (int index = 1; index <= 10; index++) {
+            now += HOUR;
+            write(0, index, index);
+        }
+        assertThat(indexes(read(0))).isEqualTo(range(6, 10));
+        now += 5 * HOUR;
+        history.writeQueued();
+        assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void theHistoryShrinksBeforeTheMemberLacksSpace() throws Exception {
+        write(0, 1, 400);
+        usedByOthers = CAPACITY - RESERVE * 5 / 4 - CAPACITY / 8 - 2 * MIB;
+        history.writeQueued();
+        assertThat(used()).isBetween(MIB, 2 * MIB);
+        assertThat(indexes(read(0))).endsWith(400L);
+    }
+
+    @Test
+    void aFullDiskLeavesAGapAndTheReserve() throws Exception {
+        write(0, 1, 5);
+        long before = used();
+        usedByOthers = CAPACITY - RESERVE;
+        write(0, 6, 9);
+        assertThat(used()).isEqualTo(before);
+        assertThat(history.gaps(0)).isEqualTo(1);
+        usedByOthers = 0;
+        write(0, 10, 12);
+        assertThat(read(0).gaps(12)).containsExactly(new HistorySpan(6, 9));
+        assertThat(history.gaps(0)).isEqualTo(1);
+    }
+
+    @Test
+    void anUnusableFolderCostsOnlyTheEntriesOfThatTime() throws Exception {
+        Path obstacle = Files.createFile(data.resolve(EntryFile.FOLDER));
+        write(0, 1, 5);
+        assertThat(history.gaps(0)).isEqualTo(1);
+        Files.delete(obstacle);
+        write(0, 6, 9);
+        assertThat(indexes(read(0))).isEqualTo(range(6, 9));
+    }
+
+    @Test
+    void entriesAreDroppedWhileTheDiskHangs() {
+        LogEntry large = entry(1, 1 << 19);
+        for (int i = 0; i < 100; i++) {
+            history.keep(ORIGIN, null, large);
+        }
+        assertThat(history.gaps(0)).isEqualTo(1);
+    }
+
+    private void start(long bytes, long ageMillis) {
+        HistorySite site = new HistorySite(data.resolve(EntryFile.FOLDER), CLUSTER) {
+            @Override
+            long nowMillis() {
+                return now;
+            }
+
+            @Override
+            long usable() throws IOException {
+                return CAPACITY - usedByOthers - used();
+            }
+
+            @Override
+            long capacity() {
+                return CAPACITY;
+            }
+        };
+        history = new HistoryAppender(site, new HistoryLimits(bytes, ageMillis, RESERVE), new InMemoryDisk().store());
+    }
+
+    private void write(int group, long first, long last) {
+        range(first, last).forEach(index -> history.keep(ORIGIN.forGroup(group, 0), null, entry(index, 10_000)));
+        history.writeQueued();
+    }
+
+    private LogEntry entry(long index, int bytes) {
+        Bundle.Identity from = new Bundle.Identity(CLUSTER, 0, CLUSTER, Hash.ZERO.bytes());
+        Bundle bundle = Bundle.query(from, Bytes.wrap(new byte[bytes]), header -> Bytes.wrap(new byte[64]));
+        return new LogEntry(1, Hash.ZERO, Batch.of(index, 0, now, List.of(bundle)));
+    }
+
+    private GroupHistory read(int group) throws IOException {
+        return GroupHistory.open(data, CLUSTER, warnings::add).get(group);
+    }
+
+    private static List<Long> indexes(GroupHistory kept) throws IOException {
+        List<Long> indexes = new ArrayList<>();
+        kept.each(file -> true, Long.MAX_VALUE, entry -> indexes.add(entry.index()));
+        return indexes;
+    }
+
+    private static List<Long> range(long first, long last) {
+        return LongStream.rangeClosed(first, last).boxed().toList();
+    }
+
+    private List<Path> files() throws IOException {
+        return EntryFile.list(data.resolve(EntryFile.FOLDER));
+    }
+
+    private long used() throws IOException {
+        return files().stream().mapToLong(file -> file.toFile().length()).sum();
+    }
+}
