@@ -1,12 +1,15 @@
 package io.concordat.cli.inspect;
 
 import io.concordat.batch.Batch;
+import io.concordat.bytes.Bytes;
 import io.concordat.cli.CommandFailed;
-import io.concordat.node.Json;
+import io.concordat.cli.internal.search.SearchTerm;
+import io.concordat.cli.internal.search.TimeArgument;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -26,15 +29,16 @@ final class CommandFilter {
             names = "--since",
             paramLabel = "TIME",
             converter = Time.class,
-            description = "Only commands that were proposed at or after this time, such as 2030-01-31T14:00:00Z.")
-    private Instant since = Instant.MIN;
+            description = "Only commands that were proposed at or after this time, such as 2030-01-31T14:00:00Z,"
+                    + " 2030-01-31, 'yesterday 14:00' or 2h. Without a zone, it is this host's time.")
+    private TimeArgument since = new TimeArgument(Instant.MIN, true);
 
     @Option(
             names = "--before",
             paramLabel = "TIME",
             converter = Time.class,
             description = "Only commands that were proposed before this time.")
-    private Instant before = Instant.MAX;
+    private TimeArgument before = new TimeArgument(Instant.MAX, true);
 
     @Option(
             names = "--client",
@@ -42,40 +46,70 @@ final class CommandFilter {
             description = "Only the commands of this caller. The first 8 digits of a key suffice.")
     private @Nullable String client;
 
-    @Option(names = "--grep", paramLabel = "TEXT", description = "Only commands whose JSON contains this text.")
+    @Option(
+            names = "--grep",
+            paramLabel = "TEXT",
+            description = "Only commands that contain this text, UUID, number, date or FIELD=VALUE.")
     private @Nullable String text;
 
-    static final class Time implements ITypeConverter<Instant> {
+    @Option(
+            names = {"-i", "--ignore-case"},
+            description = "Ignore case in --grep and --client.")
+    private boolean ignoreCase;
+
+    private @Nullable SearchTerm wanted;
+    private @Nullable SearchTerm caller;
+
+    static final class Time implements ITypeConverter<TimeArgument> {
         @Override
-        public Instant convert(String value) {
+        public TimeArgument convert(String value) {
             try {
-                return OffsetDateTime.parse(value).toInstant();
-            } catch (DateTimeParseException e) {
-                throw new TypeConversionException(
-                        "'" + value + "' is not a time with a zone, such as 2030-01-31T14:00:00Z");
+                return TimeArgument.parse(value, ZonedDateTime.now(ZoneId.systemDefault()));
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(String.valueOf(e.getMessage()));
             }
         }
     }
 
-    void validate() {
-        if (from < 0 || from > to || !since.isBefore(before)) {
+    /** Checks the options once they are all set, and says how it has read an informal time. */
+    void prepare(Consumer<String> notes) {
+        if (from < 0 || from > to || !since.instant().isBefore(before.instant())) {
             throw CommandFailed.usage(
                     "no command can be in this range", "0 <= --from <= --to, and --since earlier than --before");
         }
+        if (!since.exact()) {
+            notes.accept("--since is read as " + since.instant() + ".");
+        }
+        if (!before.exact()) {
+            notes.accept("--before is read as " + before.instant() + ".");
+        }
+        wanted = text == null ? null : new SearchTerm(text, ignoreCase);
+        caller = client == null ? null : new SearchTerm(client, ignoreCase);
     }
 
     boolean admits(Batch batch) {
         Instant time = Instant.ofEpochMilli(batch.wallMillis());
-        return batch.index() >= from && batch.index() <= to && !time.isBefore(since) && time.isBefore(before);
+        return batch.index() >= from
+                && batch.index() <= to
+                && !time.isBefore(since.instant())
+                && time.isBefore(before.instant());
     }
 
     boolean admitsCaller(String key, @Nullable String name) {
         return client == null
-                || client.equals(name)
+                || (caller != null && caller.is(name))
                 || (client.length() >= SHORTEST_KEY && key.startsWith(client.toLowerCase(Locale.ROOT)));
     }
 
-    boolean admitsCommand(Object shown) {
-        return text == null || Json.of(shown).contains(text);
+    boolean admitsCommand(Bytes command, Object shown, @Nullable Object decoded) {
+        return wanted == null || ShownBytes.contains(wanted, command, shown, decoded);
+    }
+
+    boolean namesCaller() {
+        return client != null;
+    }
+
+    boolean dependsOnCase() {
+        return !ignoreCase && (text != null || client != null);
     }
 }

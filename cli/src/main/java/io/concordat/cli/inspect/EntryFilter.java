@@ -1,9 +1,12 @@
 package io.concordat.cli.inspect;
 
 import io.concordat.bytes.Bytes;
-import java.util.Locale;
+import io.concordat.cli.internal.search.KeyMatch;
+import io.concordat.cli.internal.search.KeySearch;
+import io.concordat.cli.internal.search.SearchTerm;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -18,36 +21,70 @@ final class EntryFilter {
     @Option(
             names = "--key",
             paramLabel = "KEY",
-            description = "Print the entries with this key: text, or hex if it is shown as hex.")
+            description = "Print the entries with this key: a text, number, UUID or date, components of a record such"
+                    + " as contract,2, or hex if it is shown as hex.")
     private @Nullable String key;
 
     @Option(
             names = "--prefix",
             paramLabel = "TEXT",
-            description = "Print the entries whose keys begin with this text or hex.")
+            description = "Print the entries whose keys begin with this text, hex or these components.")
     private @Nullable String prefix;
 
+    @Option(
+            names = "--grep",
+            paramLabel = "TEXT",
+            description = "Print the entries whose key or value contains this text, UUID, number, date or FIELD=VALUE.")
+    private @Nullable String text;
+
+    @Option(
+            names = {"-i", "--ignore-case"},
+            description = "Ignore case in --map, --key, --prefix and --grep.")
+    private boolean ignoreCase;
+
+    private final List<KeySearch> keySearches = new ArrayList<>();
+    private @Nullable KeySearch textInKey;
+    private @Nullable SearchTerm textInValue;
+
+    /** Call it once all options are set. */
+    void prepare() {
+        if (key != null) {
+            keySearches.add(new KeySearch(key, KeyMatch.COMPONENTS, ignoreCase));
+        }
+        if (prefix != null) {
+            keySearches.add(new KeySearch(prefix, KeyMatch.PREFIX, ignoreCase));
+        }
+        if (text != null) {
+            textInKey = new KeySearch(text, KeyMatch.PART, ignoreCase);
+            textInValue = new SearchTerm(text, ignoreCase);
+        }
+    }
+
     boolean wantsEntries() {
-        return all || map != null || key != null || prefix != null;
+        return all || map != null || searches();
+    }
+
+    boolean searches() {
+        return key != null || prefix != null || text != null;
+    }
+
+    boolean dependsOnCase() {
+        return !ignoreCase && searches();
     }
 
     boolean admitsMap(String name) {
-        return map == null || map.equals(name);
+        return map == null || (ignoreCase ? map.equalsIgnoreCase(name) : map.equals(name));
     }
 
-    boolean admitsKey(Object shown) {
-        return matches(shown, key, String::equals) && matches(shown, prefix, String::startsWith);
+    boolean admitsKey(Object shown, @Nullable Object decoded) {
+        return keySearches.stream().allMatch(search -> search.matches(shown, decoded));
     }
 
-    /** A binary key may begin with text. A text is never compared as hex, or the prefix 3 would match all digits. */
-    private static boolean matches(Object shown, @Nullable String wanted, BiPredicate<String, String> comparison) {
-        if (wanted == null) {
-            return true;
-        }
-        if (shown instanceof Map<?, ?> binary && binary.get("hex") instanceof String hex) {
-            return comparison.test(hex, wanted.toLowerCase(Locale.ROOT))
-                    || comparison.test(hex, Bytes.utf8(wanted).toHex());
-        }
-        return comparison.test(shown.toString(), wanted);
+    /** Both maps have the fields {@code key} and {@code value}, as far as they could be read. */
+    boolean admitsContent(Bytes value, Map<String, Object> shown, Map<String, ?> decoded) {
+        return textInKey == null
+                || textInValue == null
+                || textInKey.matches(shown.getOrDefault("key", ""), decoded.get("key"))
+                || ShownBytes.contains(textInValue, value, shown.get("value"), decoded.get("value"));
     }
 }

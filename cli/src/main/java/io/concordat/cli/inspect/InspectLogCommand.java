@@ -33,12 +33,13 @@ final class InspectLogCommand extends Inspection {
 
     @Option(
             names = "--replies",
-            description = "Execute the log, and show each reply. This needs the state machine, and a member's heap.")
+            description = "Execute the log, and show each reply and the changes that timers publish."
+                    + " This needs the state machine, and a member's heap.")
     private boolean replies;
 
     @Override
     void inspect(RowStream rows) throws IOException {
-        filter.validate();
+        filter.prepare(rows::note);
         if (Files.isRegularFile(home)) {
             throw CommandFailed.usage(
                     home + " is a file, and a backup holds no log",
@@ -53,8 +54,9 @@ final class InspectLogCommand extends Inspection {
     }
 
     private void list(MemberLogs logs, GroupDefinition group, RowStream rows) throws IOException {
-        CommandListing listing =
-                new CommandListing(logs, group, filter, row -> rows.print(row, CommandListing::columns));
+        CommandRows commands = new CommandRows(
+                group, codecs(logs.configuration(), group, rows), filter, row -> rows.print(row, CommandRows::columns));
+        CommandListing listing = new CommandListing(logs, group, filter, commands);
         LogSurvey survey = listing.survey;
         long earliest = survey.states().earliest();
         LogReplay replay = replies
@@ -66,9 +68,8 @@ final class InspectLogCommand extends Inspection {
                 : null;
         listing.run(replay, rows.progress);
         rows.note("group " + group.name() + ": " + range(survey)
-                + (earliest > 1
-                        ? " States and replies can be replayed from the snapshot at " + earliest + " on."
-                        : ""));
+                + (earliest > 1 ? " States and replies can be replayed from the snapshot at " + earliest + " on." : "")
+                + commands.noMatch());
         if (replay != null) {
             noteIfRewritten(replay, group, rows);
         }

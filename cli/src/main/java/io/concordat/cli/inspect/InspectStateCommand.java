@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "state",
         description = "List the maps of a stopped member or a backup with their sizes, or print their entries. Each"
-                + " row names the index of its state.",
+                + " row names the index of its state. A backup also shows the maps in a RocksDbStore.",
         footer = {
             "",
             "Examples:",
@@ -60,6 +60,7 @@ final class InspectStateCommand extends Inspection {
 
     @Override
     void inspect(RowStream rows) throws IOException {
+        filter.prepare();
         if (Files.isDirectory(source)) {
             MemberLogs.read(source, rows::note, logs -> {
                 for (GroupDefinition group : groups(logs, rows)) {
@@ -74,7 +75,7 @@ final class InspectStateCommand extends Inspection {
             BackupFile backup = BackupFile.open(file);
             ConfigurationChecks.ofRevision(backup.configuration());
             for (GroupDefinition group : groups(backup.configuration())) {
-                ofBackup(new BackupSnapshots(backup).of(group), group, rows);
+                ofBackup(backup, group, rows);
             }
         }
     }
@@ -88,16 +89,19 @@ final class InspectStateCommand extends Inspection {
         return chosen;
     }
 
-    private void ofBackup(ForeignSnapshot snapshot, GroupDefinition group, RowStream rows) throws IOException {
+    private void ofBackup(BackupFile backup, GroupDefinition group, RowStream rows) throws IOException {
+        ForeignSnapshot snapshot = new BackupSnapshots(backup).of(group);
         Manifest stored = snapshot.manifest();
         if (at != null && at != stored.index()) {
             throw CommandFailed.usage(
                     "a backup holds no log, and has group " + group.name() + " only at index " + stored.index(),
                     "no --at, or a member's directory");
         }
-        StateListing listing = new StateListing(group, stored.index(), filter, rows);
-        snapshot.each(GroupMachine.machineEntries(listing));
-        listing.finish(stored.own() != null, stored.store());
+        listing(backup.configuration(), group, stored.index(), rows).list(snapshot);
+    }
+
+    private StateListing listing(Configuration configuration, GroupDefinition group, long index, RowStream rows) {
+        return new StateListing(group, index, codecs(configuration, group, rows), filter, rows);
     }
 
     private void ofMember(MemberLogs logs, GroupDefinition group, RowStream rows) throws IOException {
@@ -119,7 +123,11 @@ final class InspectStateCommand extends Inspection {
                         .allMatch(each -> ShownMessages.BUILT_IN.containsAll(each.services()));
         boolean small = survey.bytesToReplay() + (stored == null ? 0 : stored.bytes()) <= SMALL_BYTES;
         if (behind && (at != null || hasMachine(logs.configuration(), group) || (builtIn && small))) {
-            show(LogReplay.upTo(logs.disk(), log, code(logs, group, survey.states(), rows), index), group, rows);
+            show(
+                    LogReplay.upTo(logs.disk(), log, code(logs, group, survey.states(), rows), index),
+                    logs.configuration(),
+                    group,
+                    rows);
             if (index > survey.committed()) {
                 rows.note(
                         "group " + group.name() + ": the entries after " + survey.committed() + " may be uncommitted.");
@@ -127,7 +135,7 @@ final class InspectStateCommand extends Inspection {
             return;
         }
         if (stored != null) {
-            StateListing listing = new StateListing(group, stored.index(), filter, rows);
+            StateListing listing = listing(logs.configuration(), group, stored.index(), rows);
             survey.states().each(stored, GroupMachine.machineEntries(listing));
             listing.finish(stored.own() != null, stored.store());
         }
@@ -140,9 +148,9 @@ final class InspectStateCommand extends Inspection {
         }
     }
 
-    private void show(LogReplay replay, GroupDefinition group, RowStream rows) {
+    private void show(LogReplay replay, Configuration configuration, GroupDefinition group, RowStream rows) {
         FrozenGroup state = replay.state();
-        StateListing listing = new StateListing(group, state.index(), filter, rows);
+        StateListing listing = listing(configuration, group, state.index(), rows);
         state.view().scan(KeyRange.all(), GroupMachine.machineEntries(listing));
         listing.finish(state.own() != null, null);
         noteIfRewritten(replay, group, rows);

@@ -3,11 +3,13 @@ package io.concordat.cli.inspect;
 import io.concordat.api.StateMachine;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.MachineVersions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.MachineOptions;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.MachineFailure;
+import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.execution.UserMachine;
 import io.concordat.engine.internal.restore.LogReplay;
 import io.concordat.engine.internal.restore.StoredStates;
@@ -37,14 +39,20 @@ abstract class Inspection extends ResultCommand {
     @Mixin
     private MachineOptions options = new MachineOptions();
 
+    @Option(
+            names = "--readable",
+            description = "Print into a pipe as on a terminal: decoded by --machine, and with long values shortened.")
+    private boolean readable;
+
     private SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
 
     abstract void inspect(RowStream rows) throws IOException;
 
     @Override
     public Integer call() throws IOException {
-        machines = options.load();
-        try (RowStream rows = new RowStream(output.json())) {
+        try (ScratchStore store = new ScratchStore();
+                RowStream rows = new RowStream(output.json(), readable || output.showsTables())) {
+            machines = options.load(store);
             inspect(rows);
         } catch (RowStream.ReaderGone e) {
             return 0;
@@ -82,6 +90,24 @@ abstract class Inspection extends ResultCommand {
 
     boolean hasMachine(Configuration configuration, GroupDefinition of) {
         return machines.containsKey(configuration.typeOf(of).orElse(of.name()));
+    }
+
+    /** A machine that fails costs only the decoding, because a listing must work when the code does not. */
+    MachineCodecs codecs(Configuration configuration, GroupDefinition of, RowStream rows) {
+        MachineCodecs codecs = new MachineCodecs();
+        Supplier<StateMachine> given = machines.get(configuration.typeOf(of).orElse(of.name()));
+        if (given == null) {
+            return codecs;
+        }
+        for (Supplier<StateMachine> version : MachineVersions.of(given)) {
+            try {
+                codecs.addNewer(version.get());
+            } catch (RuntimeException | LinkageError | AssertionError e) {
+                rows.note("group " + of.name() + ": some values are not decoded, because the machine does not open on"
+                        + " an empty state: " + Thrown.describe(e));
+            }
+        }
+        return codecs;
     }
 
     /** The options that would bring the code of a group. */

@@ -17,6 +17,8 @@ final class RowStream implements AutoCloseable {
     final ProgressLine progress = new ProgressLine();
     private final PrintStream out = Output.out();
     private final boolean json;
+    private final boolean readable;
+    private boolean shortened;
     private final StringBuilder pending = new StringBuilder();
 
     /** Ends the work when stdout takes nothing more, as after {@code | head}. */
@@ -24,24 +26,32 @@ final class RowStream implements AutoCloseable {
         private static final long serialVersionUID = 1L;
     }
 
-    RowStream(boolean json) {
+    /** {@code readable}: whether text is for people. Scripts get the same columns with and without a machine. */
+    RowStream(boolean json, boolean readable) {
+        this.readable = readable;
         this.json = json;
         // What a state machine prints during a replay must not end up among the rows.
         System.setOut(System.err);
     }
 
     /** As text, tabs separate the {@code columns}. */
-    void print(Map<String, Object> row, Function<Map<String, Object>, List<String>> columns) {
+    void print(Map<String, Object> row, Function<Map<String, ?>, List<String>> columns) {
         pending.append(
                         json
                                 ? PlainText.line(Json.of(row))
-                                : columns.apply(row).stream()
+                                : columns.apply(readable ? forPeople(row) : row).stream()
                                         .map(PlainText::line)
                                         .collect(Collectors.joining("\t")))
                 .append('\n');
         if (pending.length() > BUFFERED_CHARS) {
             flush();
         }
+    }
+
+    private Map<String, ?> forPeople(Map<String, Object> row) {
+        ReadableRow brief = new ReadableRow(row);
+        shortened |= brief.isShortened();
+        return brief.fields;
     }
 
     void note(String text) {
@@ -62,5 +72,8 @@ final class RowStream implements AutoCloseable {
         System.setOut(out);
         progress.close();
         flush();
+        if (shortened) {
+            Output.say("note: long values are shortened. `-o json` prints them in full.");
+        }
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import io.concordat.bytes.Bytes;
+import io.concordat.cli.internal.search.SearchTerm;
 import io.concordat.node.Json;
 import io.concordat.records.internal.cbor.RegularCbor;
 import java.io.IOException;
@@ -22,8 +23,8 @@ final class ShownBytes {
     /** Together, these limits bound the heap and the time for one value. */
     static final int MAX_BYTES = 2 << 20;
 
-    private static final int MAX_DEPTH = 64;
-    private static final int MAX_ITEMS = 200_000;
+    static final int MAX_DEPTH = 64;
+    static final int MAX_ITEMS = 200_000;
     private static final int MAX_NUMBER_BITS = 1 << 14;
     private static final int EXCERPT_BYTES = 1 << 10;
     private static final Pattern BINARY = Pattern.compile("[\\p{Cc}&&[^\\t\\r\\n]]");
@@ -63,6 +64,13 @@ final class ShownBytes {
     static @Nullable String text(Bytes bytes) {
         String text = bytes.length() <= MAX_BYTES && RegularCbor.isUtf8(bytes) ? bytes.toUtf8() : null;
         return text == null || BINARY.matcher(text).find() ? null : text;
+    }
+
+    /** Searches each reading of a value, and the bytes of one that is too large to be shown. */
+    static boolean contains(SearchTerm term, Bytes bytes, @Nullable Object shown, @Nullable Object decoded) {
+        return term.occursIn(shown)
+                || (decoded != null && term.occursIn(decoded))
+                || (bytes.length() > MAX_BYTES && term.occursInBytes(bytes));
     }
 
     static Bytes after(Bytes bytes, int skipped) {
@@ -125,7 +133,7 @@ final class ShownBytes {
         return elements;
     }
 
-    private static Object number(Number number) throws IOException {
+    static Object number(Number number) throws IOException {
         if (number instanceof Double || number instanceof Float) {
             // Json would round a double.
             return Double.isFinite(number.doubleValue()) ? new BigDecimal(number.toString()) : number.toString();
@@ -135,7 +143,7 @@ final class ShownBytes {
         return number;
     }
 
-    private static void require(boolean holds) throws IOException {
+    static void require(boolean holds) throws IOException {
         if (!holds) {
             throw new IOException("the value cannot be shown as JSON");
         }

@@ -87,8 +87,12 @@ public record ShownMessages(List<String> services) {
     }
 
     /** Services and typed machines put a zero byte before a reply. */
+    static boolean isAnswer(Bytes reply) {
+        return !reply.isEmpty() && reply.get(0) == 0;
+    }
+
     public Object reply(Bytes command, Bytes reply) {
-        if (reply.isEmpty() || reply.get(0) != 0) {
+        if (!isAnswer(reply)) {
             return ShownBytes.textOrHex(reply);
         }
         String service = serviceOf(command);

@@ -4,7 +4,11 @@ import io.concordat.api.DurableStore;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.GroupDefinition;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.snapshot.ForeignSnapshot;
 import io.concordat.node.Json;
+import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.SortedMap;
@@ -23,10 +27,15 @@ final class StateListing implements View.Visitor {
     private final RowStream rows;
     private final ShownMessages messages;
     private final SortedMap<String, LongSummaryStatistics> sizes = new TreeMap<>();
+    private final MachineCodecs codecs;
+    private final FewNames maps = new FewNames();
+    private boolean inStore;
+    private boolean guessed;
     private long seen;
     private long printed;
 
-    StateListing(GroupDefinition group, long index, EntryFilter filter, RowStream rows) {
+    StateListing(GroupDefinition group, long index, MachineCodecs codecs, EntryFilter filter, RowStream rows) {
+        this.codecs = codecs;
         this.group = group;
         this.index = index;
         this.filter = filter;
@@ -45,28 +54,72 @@ final class StateListing implements View.Visitor {
             }
             sizes.computeIfAbsent(entry.map(), map -> new LongSummaryStatistics())
                     .accept((long) entry.key().length() + value.length());
-        } else if (filter.admitsMap(entry.map())) {
-            Map<String, Object> fields = entry.fields();
-            if (filter.admitsKey(fields.getOrDefault("key", ""))) {
-                print(entry.map(), fields);
-            }
+        } else {
+            maps.add(entry.map());
+            search(key, entry);
         }
         return true;
     }
 
-    /** {@code own} and {@code store}: what the machine has outside its keyed state. */
+    private void search(Bytes wholeKey, ShownEntry entry) {
+        MapCodecs typed = codecs.mapOf(wholeKey);
+        if (!filter.admitsMap(entry.map()) && (typed == null || !filter.admitsMap(typed.name()))) {
+            return;
+        }
+        Map<String, Object> fields = entry.fields();
+        Object key = fields.getOrDefault("key", "");
+        Map<String, @Nullable Object> decoded = new LinkedHashMap<>();
+        if (typed != null) {
+            typed.keys().decode(ShownBytes.after(wholeKey, typed.prefix().length()), "key", decoded);
+        }
+        guessed |= typed == null
+                && key instanceof Map
+                && group.services().isEmpty()
+                && !entry.map().endsWith("/internal");
+        if (!filter.admitsKey(key, decoded.get("key"))) {
+            return;
+        }
+        if (typed != null) {
+            typed.values().decode(entry.value(), "value", decoded);
+            fields.put(ReadableRow.DECODED, decoded);
+        }
+        if (filter.admitsContent(entry.value(), fields, decoded)) {
+            print(entry.map(), fields);
+        }
+    }
+
+    /** Lists a snapshot with the entries of its store, if that is a keyed one. */
+    void list(ForeignSnapshot snapshot) throws IOException {
+        snapshot.each(GroupMachine.machineEntries(this));
+        printSizes();
+        inStore = true;
+        boolean shown = snapshot.eachInStore(this::visit);
+        finish(
+                snapshot.manifest().own() != null,
+                shown ? null : snapshot.manifest().store());
+    }
+
+    /** {@code own} and {@code store}: what the machine has outside the entries that were visited. */
     void finish(boolean own, DurableStore.@Nullable Summary store) {
         printSizes();
         rows.note("group " + group.name() + ": this is the state at index " + index + "."
-                + (printed > 0
-                        ? ""
-                        : seen == 0 ? " It has no keyed entries." : " None of its " + seen + " entries matches.")
+                + (printed > 0 ? "" : seen == 0 ? " It has no keyed entries." : noMatch())
+                + (guessed && filter.searches()
+                        ? " The types of binary keys were guessed. With --machine, the maps that it opens are searched"
+                                + " exactly."
+                        : "")
                 + (own ? " The machine's own structure (freeze) is not shown: only its code can read that." : "")
                 + (store == null
                         ? ""
                         : " The " + store.bytes()
                                 + " bytes in the machine's durable store are not shown:"
-                                + " query a running member for them."));
+                                + " query a running member for them."
+                                + (inStore ? "" : " A RocksDbStore is shown if you inspect a backup.")));
+    }
+
+    private String noMatch() {
+        return " 0 of " + seen + " entries match. Its maps: " + maps + "."
+                + (filter.dependsOnCase() ? " -i ignores case." : "");
     }
 
     private void printSizes() {
@@ -77,10 +130,15 @@ final class StateListing implements View.Visitor {
     private void print(String map, Map<String, Object> fields) {
         Map<String, Object> row = Json.object("group", group.name(), "index", index, "map", map);
         row.putAll(fields);
+        if (inStore) {
+            row.put("store", true);
+        }
         printed++;
-        rows.print(row, whole -> Stream.concat(
+        rows.print(row, shown -> Stream.concat(
                         Stream.of(group.name() + "@" + index, map),
-                        fields.entrySet().stream().map(field -> field.getKey() + "=" + Json.of(field.getValue())))
+                        fields.keySet().stream()
+                                .filter(name -> !name.equals(ReadableRow.DECODED))
+                                .map(name -> name + "=" + ReadableRow.json(shown.get(name))))
                 .toList());
     }
 }

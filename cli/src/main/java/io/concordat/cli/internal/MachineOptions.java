@@ -1,13 +1,17 @@
 package io.concordat.cli.internal;
 
+import io.concordat.api.KeyedStore;
 import io.concordat.api.StateMachine;
 import io.concordat.change.internal.MachineOfType;
 import io.concordat.change.internal.MachineVersions;
 import io.concordat.cli.CommandFailed;
+import io.concordat.node.RocksDbStore;
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -40,13 +44,18 @@ public final class MachineOptions {
 
     /** Loads the classes. The key is the name of a group or a type. */
     public SortedMap<String, Supplier<StateMachine>> load() {
+        return load(null);
+    }
+
+    /** With a {@code store}, a constructor may also take that. */
+    public SortedMap<String, Supplier<StateMachine>> load(@Nullable Supplier<RocksDbStore> store) {
         SortedMap<String, Supplier<StateMachine>> all = new TreeMap<>();
         for (String machine : machines) {
             int at = machine.indexOf('=');
             if (at < 1) {
                 throw CommandFailed.usage("--machine " + machine + " names no group", "GROUP=CLASS");
             }
-            all.merge(machine.substring(0, at), supplier(machine.substring(at + 1)), MachineVersions::append);
+            all.merge(machine.substring(0, at), supplier(machine.substring(at + 1), store), MachineVersions::append);
         }
         for (String type : types) {
             int at = type.indexOf('=');
@@ -54,21 +63,31 @@ public final class MachineOptions {
                 throw CommandFailed.usage("--type " + type + " names no type", "TYPE=CLASS");
             }
             String name = type.substring(0, at);
-            Supplier<StateMachine> ofType = supplier(type.substring(at + 1));
+            Supplier<StateMachine> ofType = supplier(type.substring(at + 1), store);
             all.merge(name, new MachineOfType(name, group -> ofType.get()), MachineVersions::append);
         }
         return all;
     }
 
-    private static Supplier<StateMachine> supplier(String name) {
+    /** The one with the fewest parameters that takes the version if there is one, and otherwise at most a store. */
+    private static Constructor<?> constructor(Class<?> type, boolean withVersion, boolean mayTakeStore)
+            throws NoSuchMethodException {
+        List<Class<?>> expected = withVersion ? List.of(String.class) : List.of();
+        Set<Class<?>> stores = mayTakeStore ? Set.of(KeyedStore.class, RocksDbStore.class) : Set.of();
+        return Arrays.stream(type.getDeclaredConstructors())
+                .filter(each -> expected.equals(Arrays.stream(each.getParameterTypes())
+                        .filter(parameter -> !stores.contains(parameter))
+                        .toList()))
+                .min(Comparator.comparingInt(Constructor::getParameterCount))
+                .orElseThrow(() -> new NoSuchMethodException(type.getName() + (withVersion ? "(String)" : "()")));
+    }
+
+    private static Supplier<StateMachine> supplier(String name, @Nullable Supplier<RocksDbStore> store) {
         String[] classAndVersion = name.split(":", 2);
-        Object[] arguments = Arrays.stream(classAndVersion).skip(1).toArray();
-        Constructor<? extends StateMachine> constructor;
+        Constructor<?> constructor;
         try {
-            Class<? extends StateMachine> type =
-                    Class.forName(classAndVersion[0]).asSubclass(StateMachine.class);
-            constructor =
-                    arguments.length == 0 ? type.getDeclaredConstructor() : type.getDeclaredConstructor(String.class);
+            Class<?> type = Class.forName(classAndVersion[0]).asSubclass(StateMachine.class);
+            constructor = constructor(type, classAndVersion.length > 1, store != null);
             constructor.setAccessible(true);
         } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
             throw CommandFailed.usage(
@@ -79,7 +98,9 @@ public final class MachineOptions {
         }
         return () -> {
             try {
-                return constructor.newInstance(arguments);
+                return (StateMachine) constructor.newInstance(Arrays.stream(constructor.getParameterTypes())
+                        .map(parameter -> store == null || parameter == String.class ? classAndVersion[1] : store.get())
+                        .toArray());
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("the constructor of " + name + " has failed", e);
             }

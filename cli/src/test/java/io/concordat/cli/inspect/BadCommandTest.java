@@ -155,7 +155,7 @@ class BadCommandTest {
                 .containsEntry("entries", 1L);
         assertThat(run("inspect state ./one --prefix al -o json").object()).containsEntry("value", 5L);
         assertThat(run("inspect state ./one --prefix 616C -o json").object()).containsEntry("value", 5L);
-        assertThat(run("inspect log ./one --since yesterday").exits(2).err())
+        assertThat(run("inspect log ./one --since recently").exits(2).err())
                 .contains("2030-01-31T14:00:00Z")
                 .doesNotContain("Exception");
     }

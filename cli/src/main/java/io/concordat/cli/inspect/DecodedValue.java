@@ -1,0 +1,98 @@
+package io.concordat.cli.inspect;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Message;
+import io.concordat.bytes.Bytes;
+import io.concordat.node.Json;
+import java.io.IOException;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Turns an object of a user's classes into a value for {@link Json}, with ids and times as the program prints them. */
+final class DecodedValue {
+    private int items;
+
+    private DecodedValue() {}
+
+    /** Throws if the object exceeds the limits of {@link ShownBytes}, or hides its content. */
+    static @Nullable Object of(@Nullable Object value) throws IOException, IllegalAccessException {
+        return new DecodedValue().item(value, 0);
+    }
+
+    private @Nullable Object item(@Nullable Object value, int depth) throws IOException, IllegalAccessException {
+        items++;
+        ShownBytes.require(items <= ShownBytes.MAX_ITEMS && depth <= ShownBytes.MAX_DEPTH);
+        if (value == null || value instanceof Boolean) {
+            return value;
+        } else if (value instanceof Enum<?> constant) {
+            return constant.name();
+        } else if (value instanceof byte[] bytes) {
+            return ShownBytes.textOrHex(Bytes.wrap(bytes));
+        } else if (value instanceof Bytes || value instanceof ByteString) {
+            return ShownFields.of(value);
+        } else if (value instanceof Optional<?> optional) {
+            return item(optional.orElse(null), depth + 1);
+        } else if (value instanceof Collection<?> collection) {
+            return array(collection.toArray(), depth);
+        } else if (value.getClass().isArray()) {
+            return array(value, depth);
+        } else if (value instanceof Map<?, ?> map) {
+            return object(map, depth);
+        } else if (value instanceof Message message) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            message.getAllFields().forEach((field, content) -> fields.put(field.getName(), content));
+            return object(fields, depth);
+        } else if (value instanceof EnumValueDescriptor || isOfJdk(value.getClass())) {
+            return value instanceof Number number ? ShownBytes.number(number) : value.toString();
+        }
+        Object fields = object(fields(value), depth);
+        boolean isCase = Stream.of(value.getClass().getInterfaces()).anyMatch(Class::isSealed);
+        return isCase ? Map.of(value.getClass().getSimpleName(), fields) : fields;
+    }
+
+    private Object array(Object array, int depth) throws IOException, IllegalAccessException {
+        List<@Nullable Object> elements = new ArrayList<>();
+        for (int at = 0; at < Array.getLength(array); at++) {
+            elements.add(item(Array.get(array, at), depth + 1));
+        }
+        return elements;
+    }
+
+    private Object object(Map<?, ?> map, int depth) throws IOException, IllegalAccessException {
+        Map<String, @Nullable Object> shown = new LinkedHashMap<>();
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            Object key = item(entry.getKey(), depth + 1);
+            shown.put(key instanceof Map<?, ?> ? Json.of(key) : String.valueOf(key), item(entry.getValue(), depth + 1));
+        }
+        return shown;
+    }
+
+    /** Fields are read directly, because accessors and {@code toString} may leave something out. */
+    private static Map<?, ?> fields(Object value) throws IllegalAccessException {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        for (Class<?> type = value.getClass(); type != null && !isOfJdk(type); type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0 && !field.isSynthetic()) {
+                    field.setAccessible(true);
+                    fields.put(field.getName(), field.get(value));
+                }
+            }
+        }
+        return fields;
+    }
+
+    /** The program and the user's classes are on the class path. */
+    private static boolean isOfJdk(Class<?> type) {
+        return type.getModule().isNamed();
+    }
+}

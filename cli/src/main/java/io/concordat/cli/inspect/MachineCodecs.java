@@ -1,0 +1,43 @@
+package io.concordat.cli.inspect;
+
+import io.concordat.api.Codec;
+import io.concordat.api.DurableStore;
+import io.concordat.api.StateMachine;
+import io.concordat.api.TypedStateMachine;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.store.StoreState;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The codecs of a user's machine, found without executing a command. Until a version is added, it decodes nothing. */
+final class MachineCodecs {
+    final VersionedCodec commands = new VersionedCodec();
+    final VersionedCodec replies = new VersionedCodec();
+    private final NavigableMap<Bytes, MapCodecs> maps = new TreeMap<>();
+
+    /** Throws what the machine throws, and keeps the codecs that it has revealed until then. */
+    void addNewer(StateMachine machine) {
+        if (machine instanceof TypedStateMachine<?, ?> typed) {
+            Codec.Pair<?, ?> pair = TypedStateMachine.codecsOf(typed);
+            commands.addNewer(pair.requests());
+            replies.addNewer(pair.replies());
+        }
+        // Only a keyed store can be kept from writes, so a machine with another store is not opened.
+        DurableStore store = machine.durableStore();
+        StoreState keyed = StoreState.of(store);
+        if (keyed != null) {
+            keyed.opening(stored -> new CodecProbe(maps), () -> machine.open(new CodecProbe(maps)));
+        } else if (store == null) {
+            machine.open(new CodecProbe(maps));
+        }
+    }
+
+    /** Null unless the key belongs to a map that the machine makes in {@code open}. */
+    @Nullable
+    MapCodecs mapOf(Bytes key) {
+        Map.Entry<Bytes, MapCodecs> before = maps.floorEntry(key);
+        return before != null && before.getValue().holds(key) ? before.getValue() : null;
+    }
+}
