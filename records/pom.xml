@@ -50,6 +50,7 @@
             </goals>
             <configuration>
               <includes>
+                <include>QuickCodecTest</include>
                 <include>VerdictsTest</include>
               </includes>
               <reportNameSuffix>jackson-${jackson.other}</reportNameSuffix>

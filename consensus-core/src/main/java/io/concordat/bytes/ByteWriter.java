@@ -89,7 +89,8 @@ public final class ByteWriter {
         return Bytes.wrap(buffer, 0, size);
     }
 
-    private void reserve(int more) {
+    /** Makes room for {@code more} bytes at once, so that the buffer need not grow in steps. */
+    public void reserve(int more) {
         int needed = Math.addExact(size, more);
         if (needed > buffer.length) {
             buffer = Arrays.copyOf(buffer, Math.max(needed, buffer.length + (buffer.length >> 1)));

@@ -18,7 +18,11 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import com.fasterxml.jackson.databind.ser.Serializers;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.concordat.records.internal.quick.ListShape;
+import io.concordat.records.internal.quick.OptionalShape;
+import io.concordat.records.internal.quick.Shape;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,6 +54,12 @@ final class OptionalTypes extends SimpleModule {
         return KINDS.containsKey(type.getRawClass());
     }
 
+    /** The shortcut for an optional of this class. */
+    static Shape shape(Class<?> type, Shape content) {
+        Kind kind = Objects.requireNonNull(KINDS.get(type));
+        return new OptionalShape(new ListShape(content), kind.empty(), kind.present(), OptionalTypes::content);
+    }
+
     static List<?> content(Object optional) {
         if (optional instanceof OptionalInt number) {
             return number.stream().boxed().toList();
@@ -60,7 +70,7 @@ final class OptionalTypes extends SimpleModule {
         if (optional instanceof OptionalDouble number) {
             return number.stream().boxed().toList();
         }
-        return ((Optional<?>) optional).stream().toList();
+        return ((Optional<?>) optional).map(Collections::singletonList).orElse(List.of());
     }
 
     @Override

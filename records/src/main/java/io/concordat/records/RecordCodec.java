@@ -44,6 +44,7 @@ public final class RecordCodec<T> implements Codec<T> {
     private final Class<T> type;
     private final ValueReader<T> reader;
     private final QuickCodec quick;
+    private final QuickCodec narrow;
     private final FormatDescription format;
     private final Map<Form, ObjectWriter> writers = new ConcurrentHashMap<>();
     private final MachineVersion version;
@@ -58,7 +59,8 @@ public final class RecordCodec<T> implements Codec<T> {
         this.version = version;
         this.type = type;
         this.format = new FormatDescription(type, mapper, version);
-        this.quick = new QuickCodec(new Shapes(version).of(type));
+        this.quick = Shapes.codec(type, version);
+        this.narrow = Shapes.narrowCodec(type, version);
         this.reader = new ValueReader<>(type, version, mapper);
         writers.put(Form.PLAIN, mapper.writerFor(type));
     }
@@ -91,8 +93,8 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /**
-     * Reads the bytes back before it returns them, unless the type is a scalar: constructors, annotations and
-     * components of type {@code Object} can change a value in ways that its type does not show.
+     * Checks that the value comes back equal: constructors, annotations and components of type {@code Object} can
+     * change a value in ways that its type does not show.
      *
      * @throws IllegalArgumentException if the value is null, exceeds a limit or would come back changed
      */
@@ -102,6 +104,9 @@ public final class RecordCodec<T> implements Codec<T> {
             throw new IllegalArgumentException("null cannot be encoded as a " + type.getSimpleName());
         }
         Bytes bytes = quick.encode(value);
+        if (bytes == null) {
+            bytes = narrow.encode(value);
+        }
         return bytes != null ? bytes : encodeWithJackson(value);
     }
 

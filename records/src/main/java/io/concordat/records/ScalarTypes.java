@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.deser.std.StdScalarDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.StdScalarSerializer;
 import io.concordat.bytes.Bytes;
+import io.concordat.records.internal.quick.PrintedShape;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -43,22 +45,26 @@ final class ScalarTypes extends SimpleModule {
     private static final long serialVersionUID = 1L;
     private static final int MAX_DECIMAL_SCALE = 1_000;
 
+    static final List<PrintedShape<?>> TIMES = List.of(
+            new PrintedShape<>(Instant.class, Instant::toString, Instant::parse),
+            new PrintedShape<>(Duration.class, Duration::toString, Duration::parse),
+            new PrintedShape<>(Period.class, Period::toString, Period::parse),
+            new PrintedShape<>(LocalDate.class, LocalDate::toString, LocalDate::parse),
+            new PrintedShape<>(LocalTime.class, LocalTime::toString, LocalTime::parse),
+            new PrintedShape<>(LocalDateTime.class, LocalDateTime::toString, LocalDateTime::parse),
+            new PrintedShape<>(OffsetTime.class, OffsetTime::toString, OffsetTime::parse),
+            new PrintedShape<>(OffsetDateTime.class, OffsetDateTime::toString, OffsetDateTime::parse),
+            new PrintedShape<>(ZonedDateTime.class, ZonedDateTime::toString, ScalarTypes::zoned),
+            new PrintedShape<>(MonthDay.class, MonthDay::toString, MonthDay::parse),
+            new PrintedShape<>(ZoneId.class, ZoneId::getId, ZoneId::of),
+            new PrintedShape<>(ZoneOffset.class, ZoneOffset::getId, ZoneOffset::of),
+            // These two cannot parse their own toString() for years after 9999.
+            new PrintedShape<>(Year.class, Year::toString, year -> Year.of(Integer.parseInt(year))),
+            new PrintedShape<>(
+                    YearMonth.class, DateTimeFormatter.ofPattern("uuuu-MM", Locale.ROOT)::format, YearMonth::parse));
+
     ScalarTypes() {
-        text(Instant.class, Instant::toString, Instant::parse);
-        text(Duration.class, Duration::toString, Duration::parse);
-        text(Period.class, Period::toString, Period::parse);
-        text(LocalDate.class, LocalDate::toString, LocalDate::parse);
-        text(LocalTime.class, LocalTime::toString, LocalTime::parse);
-        text(LocalDateTime.class, LocalDateTime::toString, LocalDateTime::parse);
-        text(OffsetTime.class, OffsetTime::toString, OffsetTime::parse);
-        text(OffsetDateTime.class, OffsetDateTime::toString, OffsetDateTime::parse);
-        text(ZonedDateTime.class, ZonedDateTime::toString, ScalarTypes::zoned);
-        text(MonthDay.class, MonthDay::toString, MonthDay::parse);
-        text(ZoneId.class, ZoneId::getId, ZoneId::of);
-        text(ZoneOffset.class, ZoneOffset::getId, ZoneOffset::of);
-        // These two cannot parse their own toString() for years after 9999.
-        text(Year.class, Year::toString, year -> Year.of(Integer.parseInt(year)));
-        text(YearMonth.class, DateTimeFormatter.ofPattern("uuuu-MM", Locale.ROOT)::format, YearMonth::parse);
+        TIMES.forEach(this::text);
 
         // JDK 19 has changed the digits that toString() gives for some numbers, such as 2e23.
         key(Double.class, number -> NumberOutput.toString(number, true), Double::valueOf);
@@ -89,13 +95,14 @@ final class ScalarTypes extends SimpleModule {
                         .atZoneSameInstant(ZoneId.of(text.substring(zone + 1, text.length() - 1)));
     }
 
-    private <T> void text(Class<T> type, Function<T, String> print, Function<String, T> parse) {
-        key(type, print, parse);
-        write(type, (value, out) -> out.writeString(print.apply(value)));
+    private <T> void text(PrintedShape<T> form) {
+        Class<T> type = form.type();
+        key(type, form.print(), form.parse());
+        write(type, (value, out) -> out.writeString(form.print().apply(value)));
         read(
                 type,
                 (parser, context) -> parser.hasToken(JsonToken.VALUE_STRING)
-                        ? parse.apply(parser.getText())
+                        ? form.parse().apply(parser.getText())
                         : type.cast(context.handleUnexpectedToken(type, parser)));
     }
 

@@ -18,17 +18,28 @@ import com.fasterxml.jackson.databind.ser.std.EnumSetSerializer;
 import com.fasterxml.jackson.databind.ser.std.MapSerializer;
 import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.type.MapType;
+import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.AbstractSet;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Gives sets and maps one order in every JVM, in the bytes and after decoding. */
 final class SetsAndMaps extends SimpleModule {
@@ -72,6 +83,28 @@ final class SetsAndMaps extends SimpleModule {
             }
             return standard;
         });
+    }
+
+    /** Makes the set that Jackson fills for a declared type. Null if the shortcut leaves that type to Jackson. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // The elements of an EnumSet are constants.
+    static @Nullable Supplier<Set<Object>> emptySet(Type declared, Class<?> element) {
+        if (declared == Set.class || declared == HashSet.class) {
+            return HASHED_BY_VALUE.contains(element) ? HashSet::new : LinkedHashSet::new;
+        } else if (declared == SortedSet.class || declared == NavigableSet.class || declared == TreeSet.class) {
+            return TreeSet::new;
+        }
+        return declared == EnumSet.class ? () -> (Set) EnumSet.noneOf((Class) element) : null;
+    }
+
+    /** As {@link #emptySet}. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // The keys of an EnumMap are constants.
+    static @Nullable Supplier<Map<Object, Object>> emptyMap(Type declared, Class<?> key) {
+        if (declared == Map.class || declared == LinkedHashMap.class || declared == HashMap.class) {
+            return declared == HashMap.class && HASHED_BY_VALUE.contains(key) ? HashMap::new : LinkedHashMap::new;
+        } else if (declared == SortedMap.class || declared == NavigableMap.class || declared == TreeMap.class) {
+            return TreeMap::new;
+        }
+        return declared == EnumMap.class ? () -> new EnumMap(key) : null;
     }
 
     private static ValueInstantiator creating(JavaType type, Supplier<Object> empty) {

@@ -150,7 +150,7 @@ final class SortingSerializer extends ContainerSerializer<Object> implements Con
     }
 
     @SuppressWarnings("unchecked") // Both are of one comparable class.
-    private static int compareNaturally(@Nullable Object a, @Nullable Object b) {
+    static int compareNaturally(@Nullable Object a, @Nullable Object b) {
         return ((Comparable<Object>) Objects.requireNonNull(a)).compareTo(b);
     }
 

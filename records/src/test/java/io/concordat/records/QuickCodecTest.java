@@ -1,90 +1,80 @@
 package io.concordat.records;
 
+import static io.concordat.records.OrdinaryRecords.describe;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.records.OrdinaryRecords.Grown;
+import io.concordat.records.OrdinaryRecords.Later;
+import io.concordat.records.OrdinaryRecords.Nested;
+import io.concordat.records.OrdinaryRecords.Nothing;
+import io.concordat.records.OrdinaryRecords.OneMap;
+import io.concordat.records.OrdinaryRecords.Request;
+import io.concordat.records.OrdinaryRecords.Scalars;
+import io.concordat.records.OrdinaryRecords.Signal;
+import io.concordat.records.OrdinaryRecords.Transfer;
+import io.concordat.records.OrdinaryRecords.Wrapper;
 import io.concordat.records.RandomValues.Extra;
+import io.concordat.records.internal.cbor.CborOutput;
 import io.concordat.records.internal.quick.QuickCodec;
+import io.concordat.runtime.internal.OldRevisionCall;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever the shortcut answers, Jackson answers too. */
+/** Whatever the shortcut answers, Jackson answers too. The build runs this class with several versions of Jackson. */
 class QuickCodecTest {
-    sealed interface Request {}
-
-    sealed interface Query extends Request {}
-
-    record Nothing() implements Query {}
-
-    enum Signal implements Query {
-        START,
-        STOP {},
-        @Since("2")
-        PAUSE
-    }
-
-    record Transfer(String to, String from, long amount) implements Request {}
-
-    record Names(long zz, long aB, long ab, long URL, boolean isOpen, long getCount, long _x) implements Request {}
-
-    record Scalars(Integer i, double d, boolean b, UUID id, Bytes bytes, Instant at, Extra extra) implements Request {}
-
-    record Nested(
-            List<Request> all, List<List<Long>> rows, List<String> words, Transfer one, Signal signal, Wrapper plain)
-            implements Request {}
-
-    record Wrapper(String value) {}
-
-    record Partly(long number, Optional<Long> other) implements Request {}
-
-    record Grown(long number, @Since("2") String note) implements Request {}
-
-    @Since("2")
-    record Later(long number) implements Request {}
-
-    record Changing(long number) implements Request {
-        Changing {
-            number = number % 2 == 0 ? number / 2 : number;
-        }
-    }
-
-    record Masking(long number) implements Request {
-        @Override
-        public long number() {
-            return Math.max(0, number);
-        }
-    }
+    private static final int SEEDS = Integer.getInteger("concordat.values", 1_500);
 
     @ParameterizedTest
     @ValueSource(strings = {"1", "2"})
-    void randomValuesGetTheSameBytesAndChangedBytesTheSameValues(String version) throws MalformedException {
+    void randomValuesGetTheSameBytesAndChangedBytesTheSameValues(String version) throws Exception {
         RecordCodec<Request> general = RecordCodec.of(Request.class).asOf(version);
         QuickCodec quick = quick(Request.class, new MachineVersion(version));
         Random random = new Random(1);
-        int written = 0;
+        Set<Class<?>> written = new HashSet<>();
         int read = 0;
-        for (int seed = 0; seed < 1_500; seed++) {
+        for (int seed = 0; seed < SEEDS; seed++) {
             Request value = RandomValues.of(Request.class, seed);
             Bytes bytes = quick.encode(value);
             if (bytes != null) {
-                written++;
+                written.add(value.getClass());
                 assertThat(bytes).as("%s", value).isEqualTo(general.encodeWithJackson(value));
-                for (int i = 0; i < 20; i++) {
+                Object inOldLog =
+                        new OldRevisionCall(3 + seed % 2, Assertions::fail).run(() -> general.decodeWithJackson(bytes));
+                assertThat(describe(quick.shape().write(value, new ByteWriter(0), 0)))
+                        .isEqualTo(describe(inOldLog));
+                read += assertSameValue(quick, general, bytes);
+                for (int i = 0; i < (bytes.length() < 1_000 ? 12 : 1); i++) {
                     byte[] changed = bytes.toArray();
                     changed[random.nextInt(changed.length)] ^= (byte) (1 << random.nextInt(8));
                     read += assertSameValue(quick, general, Bytes.wrap(changed));
                 }
             }
         }
-        assertThat(written).isGreaterThan(500);
-        assertThat(read).isGreaterThan(1_000);
+        assertThat(Request.class.getPermittedSubclasses())
+                .filteredOn(type -> type.isRecord() && !written.contains(type))
+                .containsExactlyInAnyOrderElementsOf(
+                        version.equals("1") ? List.of(Grown.class, Later.class) : List.of());
+        assertThat(read).isGreaterThan(2 * SEEDS);
     }
 
     @Test
@@ -113,23 +103,105 @@ class QuickCodecTest {
     }
 
     @Test
-    void numbersAndTextsAtEveryBoundaryGetTheSameBytes() {
-        for (int bit = 0; bit < Long.SIZE; bit++) {
-            for (long number : List.of((long) bit, 1L << bit, (1L << bit) - 1)) {
-                assertSameBytes(Long.class, number);
-                assertSameBytes(Long.class, ~number);
-                assertSameBytes(Integer.class, (int) number);
+    void itemsOfOtherTypesInEveryOrdinaryRecordGetTheSameValues() throws MalformedException {
+        QuickCodec quick = quick(Request.class, MachineVersion.NEWEST);
+        Map<Class<?>, Bytes> fullest = new LinkedHashMap<>();
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Request value = RandomValues.of(Request.class, seed);
+            Bytes bytes = quick.encode(value);
+            if (bytes != null && bytes.length() < 150) {
+                fullest.merge(value.getClass(), bytes, (a, b) -> a.length() < b.length() ? b : a);
             }
         }
-        for (int length : List.of(0, 7, 8, 23, 24, 85, 86, 255, 256, 3_996)) {
-            assertSameBytes(String.class, "a".repeat(length));
-            assertSameBytes(String.class, "\u20ac".repeat(length));
+        assertThat(fullest).hasSizeGreaterThan(30);
+        for (Bytes bytes : fullest.values()) {
+            for (Bytes changed : ChangedBytes.of(bytes)) {
+                assertSameValue(quick, RecordCodec.of(Request.class), changed);
+            }
         }
     }
 
-    private static <T> void assertSameBytes(Class<T> type, T value) {
-        assertThat(quick(type, MachineVersion.NEWEST).encode(value))
-                .isEqualTo(RecordCodec.of(type).encodeWithJackson(value));
+    @Test
+    void numbersAndTextsAtEveryBoundaryGetTheSameBytes() throws MalformedException {
+        for (int bit = 0; bit < Long.SIZE; bit++) {
+            for (long number :
+                    List.of((long) bit, 1L << bit, (1L << bit) - 1, -(1L << bit), ~(1L << bit), ~(long) bit)) {
+                assertSameBytes(Long.class, number);
+                assertSameBytes(Integer.class, (int) number);
+                assertSameBytes(short.class, (short) number);
+                assertSameBytes(float.class, (float) number);
+                assertSameBytes(Float.class, (float) number);
+                assertSameBytes(BigDecimal.class, BigDecimal.valueOf(number, bit - 32));
+                assertSameBytes(BigDecimal.class, BigDecimal.valueOf(number).negate());
+                assertSameBytes(BigInteger.class, BigInteger.valueOf(number));
+            }
+        }
+        for (int length : List.of(0, 7, 8, 23, 24, 85, 86, 255, 256, 1_998, 3_995, 3_996, 3_997, 7_992, 22_000)) {
+            for (String letter : List.of("a", "\u00e4", "\u20ac", "\ufffd", "\ud83d\ude00")) {
+                assertSameBytes(String.class, letter.repeat(length));
+                assertSameBytes(String.class, "a" + letter.repeat(length));
+                assertSameBytes(String.class, "a".repeat(length) + letter);
+            }
+            assertSameBytes(byte[].class, new byte[length]);
+        }
+    }
+
+    @Test
+    void timesInOtherSpellingsGetTheSameValues() throws MalformedException {
+        for (Class<?> type :
+                List.of(Instant.class, LocalDate.class, LocalTime.class, LocalDateTime.class, OffsetDateTime.class)) {
+            QuickCodec quick = quick(type, MachineVersion.NEWEST);
+            int read = 0;
+            for (String date :
+                    List.of("", "2024-02-29", "2024-02-29T", "2023-02-29T", "0000-01-01t", "+10000-01-01T")) {
+                for (String time :
+                        ",23,23:59,24:00:00,23:59:60,01:02:03.,01:02:03.4,01:02:03.1234567891".split(",", -1)) {
+                    for (String zone : ",Z,z,+01,+0100,-00:00,+18:00,+18:01,+01:60,+01:02:03,Z01:00".split(",", -1)) {
+                        read += assertSameValue(quick, RecordCodec.of(type), CborOutput.text(date + time + zone));
+                    }
+                }
+            }
+            assertThat(read).isPositive();
+        }
+    }
+
+    @Test
+    void whatExceedsALimitIsLeftToJackson() {
+        String key = "k".repeat(50_001);
+        for (Object value : List.of(
+                "a\ud83d",
+                "\ude00\ud83d".repeat(3_000),
+                '\ud83d',
+                BigDecimal.valueOf(1, 1_001),
+                BigDecimal.valueOf(1, Integer.MIN_VALUE),
+                BigInteger.ONE.shiftLeft(8_000),
+                new OneMap(Map.of(key, 1L)))) {
+            assertThat(quick(value.getClass(), MachineVersion.NEWEST).encode(value))
+                    .isNull();
+        }
+        QuickCodec quick = quick(OneMap.class, MachineVersion.NEWEST);
+        String hex = quick.encode(new OneMap(Map.of("k", 1L))).toHex();
+        assertThat(quick.decode(
+                        Bytes.fromHex(hex.replace("616b", CborOutput.text(key).toHex()))))
+                .isNull();
+    }
+
+    record Rows(List<List<Nothing>> a, String b) {}
+
+    @Test
+    void aListOfAnUnusualClassKeepsItsReleasedBytes() {
+        List<List<Nothing>> view = new CopyOnWriteArrayList<>(List.of(List.of(new Nothing()))).subList(0, 1);
+        RecordCodec<Rows> codec = RecordCodec.of(Rows.class);
+
+        assertThat(codec.encode(new Rows(view, "")).toHex()).isEqualTo("bf616181819f674e6f7468696e67bfffff616260ff");
+        assertThat(codec.encode(new Rows(view, "\ud83d\ude00")).toHex()).isEqualTo("bf61618181bfff616264f09f9880ff");
+    }
+
+    private static <T> void assertSameBytes(Class<T> type, T value) throws MalformedException {
+        QuickCodec quick = quick(type, MachineVersion.NEWEST);
+        Bytes bytes = RecordCodec.of(type).encodeWithJackson(value);
+        assertThat(quick.encode(value)).isEqualTo(bytes);
+        assertThat(assertSameValue(quick, RecordCodec.of(type), bytes)).isOne();
     }
 
     /** Returns 1 if the shortcut has read the bytes. */
@@ -139,11 +211,11 @@ class QuickCodecTest {
         if (value == null) {
             return 0;
         }
-        assertThat(value).as("%s", bytes).isEqualTo(general.decodeWithJackson(bytes));
+        assertThat(describe(value)).as(bytes::toHex).isEqualTo(describe(general.decodeWithJackson(bytes)));
         return 1;
     }
 
     private static QuickCodec quick(Class<?> type, MachineVersion version) {
-        return new QuickCodec(new Shapes(version).of(type));
+        return Shapes.codec(type, version);
     }
 }

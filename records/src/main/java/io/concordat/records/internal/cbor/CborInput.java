@@ -18,6 +18,9 @@ public final class CborInput {
     public static final int NEGATIVE_BIG_TAG = 3;
     public static final int DECIMAL_TAG = 4;
 
+    /** The byte that begins a map of indefinite length. */
+    public static final int OPEN_MAP = 0xbf;
+
     /** The byte that ends an item of indefinite length. */
     public static final int BREAK = 0xff;
 
@@ -54,9 +57,14 @@ public final class CborInput {
         return bytes.get(at++) & 0xff;
     }
 
+    /** Whether the next byte has this value. */
+    public boolean comesNext(int value) {
+        return !atEnd() && (bytes.get(at) & 0xff) == value;
+    }
+
     /** Passes over the next byte if it has this value. */
     public boolean skip(int value) {
-        boolean found = !atEnd() && (bytes.get(at) & 0xff) == value;
+        boolean found = comesNext(value);
         at += found ? 1 : 0;
         return found;
     }

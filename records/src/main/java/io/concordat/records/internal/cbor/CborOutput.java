@@ -21,8 +21,18 @@ public final class CborOutput {
                 : out.u8(type | 27).u64(argument);
     }
 
+    public static ByteWriter whole(ByteWriter out, long number) {
+        return number < 0 ? head(out, CborInput.NEGATIVE, ~number) : head(out, CborInput.UNSIGNED, number);
+    }
+
     public static ByteWriter string(ByteWriter out, int major, Bytes content) {
         return head(out, major, content.length()).raw(content);
+    }
+
+    /** Makes room for a string and a little more, so that the items after a long one do not cause a copy of it. */
+    public static ByteWriter withRoom(ByteWriter out, int length) {
+        out.reserve(length + length / 16);
+        return out;
     }
 
     public static Bytes text(String text) {

@@ -26,13 +26,13 @@ public final class CasesShape implements Shape {
     }
 
     @Override
-    public boolean write(Object value, ByteWriter out, int depth) throws ReflectiveOperationException {
+    public @Nullable Object write(Object value, ByteWriter out, int depth) throws ReflectiveOperationException {
         Case found = byClass.get(value.getClass());
-        if (found == null || !found.shape.write(value, out.u8(OPEN_ARRAY).raw(found.encodedName), depth + 1)) {
-            return false;
-        }
+        Object copy = found == null
+                ? null
+                : found.shape.write(value, out.u8(OPEN_ARRAY).raw(found.encodedName), depth + 1);
         out.u8(CborInput.BREAK);
-        return true;
+        return copy;
     }
 
     @Override

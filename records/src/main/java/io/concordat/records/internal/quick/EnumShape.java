@@ -9,13 +9,14 @@ import org.jspecify.annotations.Nullable;
 /** A constant as its name. */
 public record EnumShape(Map<String, Object> constants) implements Shape {
     @Override
-    public boolean write(Object value, ByteWriter out, int depth) {
+    public @Nullable Object write(Object value, ByteWriter out, int depth) {
         String name = ((Enum<?>) value).name();
-        return value.equals(constants.get(name)) && Scalar.STRING.write(name, out, depth);
+        return value.equals(constants.get(name)) && TextShape.ANY.write(name, out, depth) != null ? value : null;
     }
 
     @Override
     public @Nullable Object read(CborInput in, int depth) throws IOException {
-        return Scalar.STRING.read(in, depth) instanceof String name ? constants.get(name) : null;
+        String name = TextShape.ANY.read(in, depth);
+        return name == null ? null : constants.get(name);
     }
 }

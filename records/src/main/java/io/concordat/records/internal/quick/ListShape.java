@@ -11,19 +11,22 @@ import org.jspecify.annotations.Nullable;
 /** A list without nulls, as an array with a length. */
 public record ListShape(Shape elements) implements Shape {
     @Override
-    public boolean write(Object value, ByteWriter out, int depth) throws ReflectiveOperationException {
+    public @Nullable List<Object> write(Object value, ByteWriter out, int depth) throws ReflectiveOperationException {
         List<?> list = (List<?>) value;
         CborOutput.head(out, CborInput.ARRAY, list.size());
+        List<Object> copies = new ArrayList<>(list.size());
         for (Object element : list) {
-            if (element == null || !elements.write(element, out, depth + 1)) {
-                return false;
+            Object copy = element == null ? null : elements.write(element, out, depth + 1);
+            if (copy == null) {
+                return null;
             }
+            copies.add(copy);
         }
-        return true;
+        return copies;
     }
 
     @Override
-    public @Nullable Object read(CborInput in, int depth) throws IOException, ReflectiveOperationException {
+    public @Nullable List<Object> read(CborInput in, int depth) throws IOException, ReflectiveOperationException {
         if (in.next() != CborInput.ARRAY || in.indefinite()) {
             return null;
         }

@@ -4,25 +4,25 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.records.internal.cbor.CborInput;
 import java.io.IOException;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Tries the shortcut for a whole value. After any failure Jackson does the work again, and explains it. */
-public record QuickCodec(Shape shape) {
+/**
+ * Tries the shortcut for a whole value. After any failure Jackson does the work again, and explains it.
+ *
+ * @param sameContent compares a value with its copy where {@code equals} does not suffice, as with arrays
+ */
+public record QuickCodec(Shape shape, BiPredicate<Object, Object> sameContent) {
     private static final int SCALAR_BYTES = 9;
     private static final int RECORD_BYTES = 64;
 
     /** Null if the value is left to Jackson. */
     public @Nullable Bytes encode(Object value) {
-        // Only a record runs code of the user, which may change a value. Reflection does not show whether it does.
-        boolean faithful = shape instanceof Scalar || shape instanceof EnumShape;
-        ByteWriter out = new ByteWriter(faithful ? SCALAR_BYTES : RECORD_BYTES);
+        ByteWriter out = new ByteWriter(shape instanceof Scalar ? SCALAR_BYTES : RECORD_BYTES);
         try {
-            if (!shape.write(value, out, 0)) {
-                return null;
-            }
-            Bytes bytes = out.toBytes();
-            Object copy = faithful ? value : decode(bytes);
-            return copy != null && value.equals(copy) ? bytes : null;
+            // A record's constructor or accessor may change a value. Reflection does not show whether it does.
+            Object copy = shape.write(value, out, 0);
+            return copy != null && (value.equals(copy) || sameContent.test(value, copy)) ? out.toBytes() : null;
         } catch (ReflectiveOperationException | RuntimeException leftToJackson) {
             return null;
         }

@@ -10,16 +10,26 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A record as a map of its components in alphabetical order, without those that are null. */
+/** A record as a map of its components in alphabetical order, without those that are null or empty optionals. */
 public final class RecordShape implements Shape {
-    private static final int OPEN_MAP = 0xbf;
-
     private final Constructor<?> constructor;
     private final List<Component> components = new ArrayList<>();
 
-    private record Component(Bytes key, Method accessor, int position, Shape shape) {}
+    private record Component(Bytes key, Method accessor, int position, Shape shape) {
+        /** The value of this component in bytes that lack it. */
+        @Nullable
+        Object missing() {
+            return shape instanceof OptionalShape optional ? optional.empty() : null;
+        }
+
+        /** For other types, Jackson decides what a missing component means. */
+        boolean mayBeMissing() {
+            return shape != Scalar.OTHER && !accessor.getReturnType().isPrimitive();
+        }
+    }
 
     public RecordShape(Constructor<?> canonical) {
         this.constructor = canonical;
@@ -32,43 +42,40 @@ public final class RecordShape implements Shape {
     }
 
     @Override
-    public boolean write(Object value, ByteWriter out, int depth) throws ReflectiveOperationException {
+    public @Nullable Object write(Object value, ByteWriter out, int depth) throws ReflectiveOperationException {
         if (depth > MAX_DEPTH) {
-            return false;
+            return null;
         }
-        out.u8(OPEN_MAP);
+        out.u8(CborInput.OPEN_MAP);
+        @Nullable Object[] copies = new Object[components.size()];
         for (Component component : components) {
             Object part = component.accessor.invoke(value);
-            if (part == null
-                    ? !mayBeMissing(component)
-                    : !component.shape.write(part, out.raw(component.key), depth + 1)) {
-                return false;
+            boolean present = !Objects.equals(component.missing(), part);
+            Object copy =
+                    present && part != null ? component.shape.write(part, out.raw(component.key), depth + 1) : part;
+            if (present ? copy == null : !component.mayBeMissing()) {
+                return null;
             }
+            copies[component.position] = copy;
         }
         out.u8(CborInput.BREAK);
-        return true;
+        return constructor.newInstance(copies);
     }
 
     @Override
     public @Nullable Object read(CborInput in, int depth) throws IOException, ReflectiveOperationException {
-        if (depth > MAX_DEPTH || !in.skip(OPEN_MAP)) {
+        if (depth > MAX_DEPTH || !in.skip(CborInput.OPEN_MAP)) {
             return null;
         }
         @Nullable Object[] parts = new Object[components.size()];
         for (Component component : components) {
             boolean present = in.skip(component.key);
-            Object part = present ? component.shape.read(in, depth + 1) : null;
-            if (part == null && (present || !mayBeMissing(component))) {
+            Object part = present ? component.shape.read(in, depth + 1) : component.missing();
+            if (present ? part == null : !component.mayBeMissing()) {
                 return null;
             }
             parts[component.position] = part;
         }
         return in.skip(CborInput.BREAK) ? constructor.newInstance(parts) : null;
-    }
-
-    /** For other types, such as {@code Optional}, a missing component need not mean null. */
-    private static boolean mayBeMissing(Component component) {
-        return component.shape != Scalar.OTHER
-                && !component.accessor.getReturnType().isPrimitive();
     }
 }

@@ -1,0 +1,49 @@
+package io.concordat.records.internal.quick;
+
+import io.concordat.bytes.ByteWriter;
+import io.concordat.records.internal.cbor.CborInput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A set of scalars, as a sorted list.
+ *
+ * @param empty makes the set that Jackson would fill, with the same capacity, on which the order of a hash table depends
+ */
+public record SetShape(ListShape list, Comparator<Object> order, Supplier<Set<Object>> empty) implements Shape {
+    @Override
+    public @Nullable Object write(Object value, ByteWriter out, int depth) throws ReflectiveOperationException {
+        List<Object> sorted = new ArrayList<>((Set<?>) value);
+        return sortWithoutTies(sorted, order) ? of(list.write(sorted, out, depth)) : null;
+    }
+
+    /** Returns false if the order leaves a choice, as between the decimals 1.0 and 1.00. */
+    static <T> boolean sortWithoutTies(List<T> elements, Comparator<? super T> order) {
+        elements.sort(order);
+        for (int i = 1; i < elements.size(); i++) {
+            if (order.compare(elements.get(i - 1), elements.get(i)) == 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public @Nullable Object read(CborInput in, int depth) throws IOException, ReflectiveOperationException {
+        return of(list.read(in, depth));
+    }
+
+    private @Nullable Object of(@Nullable List<Object> elements) {
+        if (elements == null) {
+            return null;
+        }
+        Set<Object> set = empty.get();
+        set.addAll(elements);
+        return set;
+    }
+}
