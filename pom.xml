@@ -601,6 +601,16 @@
             <version>2.9.1</version>
             <executions>
               <execution>
+                <id>module</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+              </execution>
+              <!-- For an aggregating goal, Maven resets the dependencies of every module, even of one that is compiling. So only the parent runs it, before them. -->
+              <execution>
+                <id>all-modules</id>
+                <inherited>false</inherited>
                 <phase>package</phase>
                 <goals>
                   <goal>makeAggregateBom</goal>
