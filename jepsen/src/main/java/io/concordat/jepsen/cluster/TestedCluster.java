@@ -119,6 +119,7 @@ public final class TestedCluster implements AutoCloseable {
                     if (node <= layout.nodes()) {
                         launching.prepare(node, process);
                     }
+                    Lifeline.attach(process);
                 }),
                 layout);
         for (NodeEntry self : facts.nodes()) {
