@@ -316,8 +316,10 @@ class PbftProofsTest {
             RecordKind kind = random.nextInt(3) == 0 ? RecordKind.EVIDENCE : RecordKind.OWN_MESSAGE;
             RecordKey key = new RecordKey(kind, random.nextInt(300));
             RecordOp.Put rubbish = new RecordOp.Put(key, 0, Hash.ZERO, cut);
-            PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY).record(rubbish);
-            PROOFS.validate(PROOF_CONTEXT, 5, A, cut);
+            assertThat(PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY).record(rubbish))
+                    .as("%s", rubbish)
+                    .isNotNull();
+            assertThat(PROOFS.validate(PROOF_CONTEXT, 5, A, cut)).as("%s", cut).isNotNull();
         }
     }
 }

@@ -2,13 +2,12 @@ package io.concordat.simulation;
 
 import io.concordat.config.Settings;
 import io.concordat.protocol.Event;
-import io.concordat.protocol.Message;
-import io.concordat.protocol.PromiseRules;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.raft.RaftFactory;
+import io.concordat.simulation.internal.protocol.ForwardingProtocol;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class LeaseDriftTest {
     @Test
     void clocksWithinTheBoundNeverMakeAReadStale() {
-        run(new Drifting(950, 1_050), 50_000, Seeds.last(1, 12)).orThrow();
+        run(drifting(950, 1_050), 50_000, Seeds.last(1, 12)).orThrow();
     }
 
     private static SimulationReport run(ProtocolFactory protocol, long bound, long seeds) {
@@ -32,36 +31,35 @@ class LeaseDriftTest {
     }
 
     /** Raft on clocks of which the first node's runs slow and all others' fast, in thousandths of the true rate. */
-    private record Drifting(long slow, long fast) implements ProtocolFactory {
-        @Override
-        public String name() {
-            return "raft";
-        }
-
-        @Override
-        public Protocol start(ProtocolStart start) {
-            return new OnItsClock(new RaftFactory().start(start), start.self() == 1 ? slow : fast);
-        }
-
-        @Override
-        public Message.Codec codec() {
-            return new RaftFactory().codec();
-        }
-
-        @Override
-        public PromiseRules promises() {
-            return new RaftFactory().promises();
-        }
-
-        @Override
-        public boolean compacts() {
-            return new RaftFactory().compacts();
-        }
+    private static ProtocolFactory drifting(long slow, long fast) {
+        return new ProtocolFactory.Forwarding(new RaftFactory()) {
+            @Override
+            public Protocol start(ProtocolStart start) {
+                return new OnItsClock(super.start(start), start.self() == 1 ? slow : fast);
+            }
+        };
     }
 
-    private record OnItsClock(Protocol inner, long rate) implements Protocol {
-        private long shown(long now) {
-            return now / 1_000 * rate;
+    private static final class OnItsClock extends ForwardingProtocol {
+        private final Protocol inner;
+        private final long rate;
+
+        OnItsClock(Protocol inner, long rate) {
+            this.inner = inner;
+            this.rate = rate;
+        }
+
+        @Override
+        protected Protocol delegate() {
+            return inner;
+        }
+
+        private long shown(long nanos) {
+            return nanos / 1_000 * rate;
+        }
+
+        private long real(long nanos) {
+            return nanos / rate * 1_000;
         }
 
         @Override
@@ -70,13 +68,33 @@ class LeaseDriftTest {
         }
 
         @Override
-        public Protocol.Status status() {
-            return inner.status();
+        public long proposableTime(long now) {
+            return inner.proposableTime(shown(now));
         }
 
         @Override
-        public long proposableTime(long now) {
-            return inner.proposableTime(shown(now));
+        public void heardFrom(int node, long nanos) {
+            inner.heardFrom(node, shown(nanos));
+        }
+
+        @Override
+        public void sleptUntil(long nanos) {
+            inner.sleptUntil(shown(nanos));
+        }
+
+        @Override
+        public void readsLate(long nanos) {
+            inner.readsLate(shown(nanos));
+        }
+
+        @Override
+        public long idleNanos() {
+            return real(inner.idleNanos());
+        }
+
+        @Override
+        public long longestTickNanos() {
+            return real(inner.longestTickNanos());
         }
     }
 }

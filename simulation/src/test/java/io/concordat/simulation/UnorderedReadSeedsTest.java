@@ -12,6 +12,7 @@ import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.simulation.internal.machines.RegisterMachine;
+import io.concordat.simulation.internal.protocol.ForwardingProtocol;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -65,7 +66,7 @@ class UnorderedReadSeedsTest {
                 .time(Duration.ofSeconds(1));
     }
 
-    private static final class LateDecisions implements Protocol {
+    private static final class LateDecisions extends ForwardingProtocol {
         private static final int COMMITS_PER_SLOT = 3;
 
         private final Protocol correct;
@@ -101,18 +102,8 @@ class UnorderedReadSeedsTest {
         }
 
         @Override
-        public Status status() {
-            return correct.status();
-        }
-
-        @Override
-        public boolean proposable() {
-            return correct.proposable();
-        }
-
-        @Override
-        public long proposableTime(long now) {
-            return correct.proposableTime(now);
+        protected Protocol delegate() {
+            return correct;
         }
     }
 }
