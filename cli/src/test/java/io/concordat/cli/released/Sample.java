@@ -106,7 +106,7 @@ final class Sample implements AutoCloseable {
     }
 
     private boolean hasVisitors() {
-        return name.startsWith("0.7");
+        return name.matches("0\\.[78]/.*");
     }
 
     boolean hasEtcdUsers() {

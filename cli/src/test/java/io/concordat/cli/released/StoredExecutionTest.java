@@ -64,9 +64,9 @@ class StoredExecutionTest {
         }
     }
 
-    /** For the batches of 0.6, release 0.7 has computed the same hashes under revision 7. */
+    /** For the batches of 0.6, releases 0.7 and 0.8 have computed the same hashes under their revisions. */
     @ParameterizedTest
-    @CsvSource({"0.3, 3", "0.4, 4", "0.5, 5", "0.6, 6", "0.6, 7"})
+    @CsvSource({"0.3, 3", "0.4, 4", "0.5, 5", "0.6, 6", "0.6, 7", "0.6, 8"})
     void everyBatchOfAllServicesGivesTheStateOfItsRevision(String release, int revision) throws Exception {
         Settings rules = EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE);
         List<String> services = List.of("counter", "lock", "limiter", "etcd");
@@ -157,7 +157,7 @@ class StoredExecutionTest {
 
     /** Release 0.3 has executed such a command, and 0.4 with its Jackson has refused it. */
     @ParameterizedTest
-    @CsvSource({"3, true", "4, false", "5, false", "6, false", "7, false", "8, false"})
+    @CsvSource({"3, true", "4, false", "5, false", "6, false", "7, false", "8, false", "9, false"})
     void aCommandWithLatinOneTextKeepsTheVerdictOfItsRevision(int revision, boolean executed) {
         Settings rules = EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE);
         GroupMachine machine = GroupMachine.empty(CONTEXT, LIMITS, rules, Orders::new);

@@ -10,6 +10,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.node.Founding;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -17,19 +18,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What release 0.7 has stored keeps its saved states, its RocksDB stores and its rule of several administrators. */
+/** Data of releases 0.7 and 0.8 keeps its saved states, its RocksDB stores and its rule of several administrators. */
 @Tag("slow")
-class StoredRevisionSevenTest {
+class StoredRevisionSevenAndLaterTest {
     private static final String WRITER = "member-b";
 
     @TempDir
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.7/raft-stopped", "0.7/pbft-killed"})
-    void aClusterContinuesWithEveryValueAndTwoAdministratorsUpgradeIt(String name) throws Exception {
+    @CsvSource({"0.7/raft-stopped, 7", "0.8/raft-stopped, 8", "0.8/pbft-killed, 8"})
+    void aClusterContinuesWithEveryValueAndTwoAdministratorsUpgradeIt(String name, int revision) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.acceptCopies();
             sample.startCluster();
@@ -39,7 +41,7 @@ class StoredRevisionSevenTest {
             sample.awaitEqualStates("visitors");
             assertValues(node, WRITER);
             sample.runAs("admin-c", "upgrade").exits(9);
-            assertThat(node.configuration().revision()).isEqualTo(7);
+            assertThat(node.configuration().revision()).isEqualTo(revision);
             assertThat(sample.run("upgrade").exits(0).object()).containsEntry("revision", (long) Revisions.NEWEST);
 
             assertValues(node, WRITER);
@@ -53,16 +55,24 @@ class StoredRevisionSevenTest {
         }
     }
 
+    @Tag("nightly")
     @Test
-    void changedCodeContinuesFromTheSavedState() throws Exception {
-        try (Sample sample = new Sample("0.7/alone-stopped", directory)) {
+    void theOtherClusterContinuesToo() throws Exception {
+        aClusterContinuesWithEveryValueAndTwoAdministratorsUpgradeIt("0.7/pbft-killed", 7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.7", "0.8"})
+    void changedCodeContinuesFromTheSavedState(String release) throws Exception {
+        try (Sample sample = new Sample(release + "/alone-stopped", directory)) {
             assertValues(startWithTheFix(sample), "");
         }
     }
 
-    @Test
-    void afterACrashChangedCodeIsRefusedAndTheOldCodeContinues() throws Exception {
-        try (Sample sample = new Sample("0.7/alone-killed", directory)) {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.7", "0.8"})
+    void afterACrashChangedCodeIsRefusedAndTheOldCodeContinues(String release) throws Exception {
+        try (Sample sample = new Sample(release + "/alone-killed", directory)) {
             assertThatThrownBy(() -> startWithTheFix(sample))
                     .isInstanceOf(StartRefused.class)
                     .hasMessageContaining("visitors@");
@@ -76,25 +86,32 @@ class StoredRevisionSevenTest {
         }
     }
 
-    @Test
-    void aBackupIsRestoredWithEveryValue() throws Exception {
-        Path backup = Sample.STORED.resolve("0.7/pbft.backup");
+    @ParameterizedTest
+    @ValueSource(strings = {"0.7", "0.8"})
+    void aBackupIsRestoredWithEveryValue(String release) throws Exception {
+        Path backup = Sample.STORED.resolve(release + "/pbft.backup");
         Ran.json("verify", backup.toString()).exits(0);
-        try (Sample sample = new Sample("0.7/pbft", directory, backup)) {
+        try (Sample sample = new Sample(release + "/pbft", directory, backup)) {
             assertRestored(sample);
         }
     }
 
-    @Test
-    void aRestoredDirectoryThatNeverRanStartsWithEveryValue() throws Exception {
-        try (Sample sample = new Sample("0.7/raft-restored", directory)) {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.7", "0.8"})
+    void aRestoredDirectoryThatNeverRanStartsWithEveryValue(String release) throws Exception {
+        try (Sample sample = new Sample(release + "/raft-restored", directory)) {
             assertRestored(sample);
         }
     }
 
-    @Test
-    void foundersRepeatTheirCallsWithoutChangingTheCluster() throws Exception {
-        try (Sample sample = new Sample("0.7/raft-stopped", directory)) {
+    @ParameterizedTest
+    @CsvSource({
+        "0.7, , b0bef38e2e6b6aaf1d5209659320d6e51a59752b7b6ddf4b05ddeffdf530ab52",
+        "0.8, 1000, 64746275ab4f8288555a418e73ce7d92614cb45b7ac19c0ee8e20368f6ad9382"
+    })
+    void foundersRepeatTheirCallsWithoutChangingTheCluster(String release, String bound, String fingerprint)
+            throws Exception {
+        try (Sample sample = new Sample(release + "/raft-stopped", directory)) {
             List<String> members = new ArrayList<>();
             List<String> administrators = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
@@ -103,13 +120,15 @@ class StoredRevisionSevenTest {
                 Path own = i == 0 ? directory : directory.resolve("admin-" + party);
                 administrators.add(Founding.prepareAdministrator(own, "admin-" + party));
             }
-            Map<String, String> settings =
-                    Map.of("groups", "orders,diary,visitors", "admin.approvals", "2", "limits.state-bytes", "8MiB");
+            Map<String, String> settings = new HashMap<>(
+                    Map.of("groups", "orders,diary,visitors", "admin.approvals", "2", "limits.state-bytes", "8MiB"));
+            if (bound != null) {
+                settings.put("log.unexecuted-commands", bound);
+            }
 
             Founding founding = new Founding("raft", members, administrators, settings);
 
-            assertThat(founding.fingerprint())
-                    .isEqualTo("b0bef38e2e6b6aaf1d5209659320d6e51a59752b7b6ddf4b05ddeffdf530ab52");
+            assertThat(founding.fingerprint()).isEqualTo(fingerprint);
             assertThat(founding.found(sample.homes().get(0))).isEqualTo(Founding.Result.UNCHANGED);
         }
     }
