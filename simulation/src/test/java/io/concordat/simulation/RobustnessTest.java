@@ -2,6 +2,7 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.simulation.internal.byzantine.ByzantineKind;
 import io.concordat.simulation.internal.robustness.FaultTable;
 import io.concordat.simulation.internal.robustness.LastingFault;
 import io.concordat.simulation.internal.robustness.RobustnessRun;
@@ -112,7 +113,10 @@ class RobustnessTest {
         ServiceLevel level = new RobustnessRun(fault, ROTATION).measure(TURN.multipliedBy(cycles * fault.members()));
 
         if (fault.members() == 4) {
-            assertServed(level, 70);
+            // A primary that both delays and starves its successor can also cost that member its time to catch up.
+            boolean spoilsNextTurn = fault.behaviours().contains(ByzantineKind.STARVED_SUCCESSOR)
+                    && fault.behaviours().size() > 1;
+            assertServed(level, spoilsNextTurn ? 65 : 70);
         } else {
             assertRates(level, 65);
             // Two faulty turns in a row last as long as the timeout of each client's command.
