@@ -11,8 +11,11 @@ import io.concordat.services.lock.LockOptions;
 import io.concordat.services.lock.LockRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WithdrawnLockRequestTest {
     private final CrowdedCluster cluster = new CrowdedCluster("raft", 1, Map.of(), new CrowdedCluster.Hosting() {
@@ -21,6 +24,38 @@ class WithdrawnLockRequestTest {
             return ServiceCatalog.onClassPath().mount(List.of("lock"), Limits.DEFAULTS);
         }
     });
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRequestThatIsCancelledAtAnyStepOfItsGrantLeavesTheLockFree(boolean queued) {
+        cluster.millisUntilReady();
+        LockClient locks = new LockClient(cluster.client(0), LockOptions.DEFAULTS);
+        LockRequest request = LockRequest.exclusive("x");
+        int tooLate = 0;
+        // The number of steps varies from grant to grant, so the loop stays around the last step for a while.
+        for (int steps = 0; tooLate < 30; ) {
+            Optional<HeldLock> free = cluster.await(locks.tryAcquireAsync(request));
+            assertThat(free).as("after a cancellation near step %d", steps).isPresent();
+            if (!queued) {
+                cluster.await(free.get().releaseAsync());
+            }
+            CompletableFuture<HeldLock> waiting = locks.acquireAsync(request);
+            CompletableFuture<?> unused = free.get().releaseAsync();
+            long last = cluster.world.time.events() + steps;
+            while (cluster.world.time.events() < last && !waiting.isDone()) {
+                // Less than the microsecond that a callback waits for its thread.
+                cluster.world.time.runUntil(cluster.now() + 500);
+            }
+            if (waiting.cancel(false)) {
+                steps++;
+            } else {
+                steps--;
+                tooLate++;
+                cluster.await(waiting.join().releaseAsync());
+            }
+            cluster.pass(100);
+        }
+    }
 
     @Test
     void aGrantThatCrossesTheWithdrawalDoesNotAffectTheOwnersNextRequest() {

@@ -244,7 +244,7 @@ final class Acquisition {
                 return;
             }
         } while (!lease.acquired(number, safeUntil));
-        HeldLock held = new HeldLock(lease, number, holds);
+        HeldLock held = lease.newHandle(number, holds);
         if (!result.complete(held)) {
             CompletableFuture<?> unused = held.releaseAsync();
         }

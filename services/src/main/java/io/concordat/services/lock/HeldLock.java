@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * A lock that this process holds. It is renewed automatically until it is released, and lost if no renewal succeeds in
  * time. {@link #isHeld} is false before another owner can get the lock. A process that was paused may notice the loss
  * late, so pass {@link #fence} to the resource that the lock protects. Thread-safe.
+ *
+ * <p>A lock whose handle becomes unreachable stays held, and the client logs a warning.
  */
 public final class HeldLock implements AutoCloseable {
     private final HoldLease lease;

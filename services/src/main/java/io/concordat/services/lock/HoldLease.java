@@ -9,6 +9,7 @@ import io.concordat.runtime.internal.Logs;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockOwner;
 import io.concordat.services.lock.LockMessages.LockReply;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,9 @@ final class HoldLease {
 
     /** The acquisitions that were granted and not released, each with its listeners. */
     private final Map<Long, List<Runnable>> levels = new TreeMap<>();
+
+    /** The handles of those acquisitions, except for those that were reported as unreachable. */
+    private final Map<Long, WeakReference<HeldLock>> handles = new TreeMap<>();
 
     private long safeUntil;
     private boolean lost;
@@ -67,6 +71,16 @@ final class HoldLease {
             renewal = session.after(session.options().renewalPeriod(), () -> renew(0));
         }
         return true;
+    }
+
+    synchronized HeldLock newHandle(long acquisition, int holds) {
+        HeldLock handle = new HeldLock(this, acquisition, holds);
+        handles.put(acquisition, new WeakReference<>(handle));
+        return handle;
+    }
+
+    private synchronized boolean removeUnreachableHandles() {
+        return handles.values().removeIf(handle -> handle.refersTo(null));
     }
 
     private synchronized void extended(long until) {
@@ -171,6 +185,14 @@ final class HoldLease {
 
     /** Fails if the cluster gave no answer. */
     CompletableFuture<Boolean> renewNow() {
+        if (removeUnreachableHandles()) {
+            // Releasing it would be unsafe: a program may take a lock for its whole life, and drop the handle.
+            LOG.warn(
+                    "The lock {} is still held, but the program has dropped its HeldLock without releasing it. It is"
+                            + " renewed until the lock client closes. If a caller has stopped waiting for it, see"
+                            + " docs/use/locks.md#asynchronous-code.",
+                    name.toUtf8());
+        }
         LockCommand.Renew command = new LockCommand.Renew(name, owner, fence, 0);
         return session.send(command, session.options().renewalPeriod()).thenApply(answer -> {
             if (answer instanceof LockReply.Held held) {
@@ -195,6 +217,7 @@ final class HoldLease {
                 return CompletableFuture.completedFuture(false);
             }
             levels.remove(acquisition);
+            handles.remove(acquisition);
             if (levels.isEmpty()) {
                 end();
                 session.remove(this);

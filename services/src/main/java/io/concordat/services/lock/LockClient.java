@@ -168,7 +168,11 @@ public final class LockClient implements AutoCloseable {
         }
     }
 
-    /** Fails with {@link LockFailedException}. Cancelling the future leaves the queue. */
+    /**
+     * Fails with {@link LockFailedException}. Cancelling the future leaves the queue, unless it has completed: then the
+     * caller holds the lock and must release it. A timed {@code get} cancels nothing, so limit the wait with {@link
+     * LockRequest#within}. See docs/use/locks.md#asynchronous-code.
+     */
     public CompletableFuture<HeldLock> acquireAsync(LockRequest request) {
         CompletableFuture<HeldLock> attempt = start(request);
         return handOver(attempt, attempt);
