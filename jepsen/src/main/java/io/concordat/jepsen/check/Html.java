@@ -10,7 +10,12 @@ public final class Html {
             + "svg{background:#fafafa;border:1px solid #ddd}text{font:11px monospace}"
             + "table{border-collapse:collapse}td,th{padding:2px 12px;text-align:left;border-bottom:1px solid #ddd}"
             + ".good{color:#15803d}.bad{color:#b91c1c;font-weight:bold}.open{color:#b45309}"
-            + ".wide{overflow-x:auto}li{font-family:monospace}";
+            + ".wide{overflow-x:auto}li{font-family:monospace}p,li,h1,h2{overflow-wrap:anywhere}"
+            + "table{display:block;overflow-x:auto}.plot{max-width:100%;height:auto;box-sizing:border-box}"
+            // A plot shrinks with its labels, so on a phone they start out larger.
+            + "@media(max-width:40em){body{margin:1em}td,th{padding:2px 6px}"
+            + ".plot{overflow:visible;padding:4px 0 0 1.5em}.plot circle{r:4px}"
+            + ".plot text{font-size:28px}.plot .nemesis{font-size:17px}}";
 
     private final StringBuilder out = new StringBuilder();
 
@@ -47,7 +52,8 @@ public final class Html {
 
     /** The complete page. */
     public String page(String title) {
-        return "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>" + escaped(title)
+        return "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">"
+                + "<meta name=\"viewport\" content=\"width=device-width,initial-scale=1\"><title>" + escaped(title)
                 + "</title><style>" + STYLE + "</style></head><body>\n" + out + "</body></html>\n";
     }
 }

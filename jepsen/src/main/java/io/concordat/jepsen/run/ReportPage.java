@@ -184,16 +184,17 @@ final class ReportPage {
         Plot(String id, long end) {
             nanos = Math.max(1, end);
             out.add(
-                    "<svg id=\"%s\" xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\">\n",
-                    id, WIDTH, HEIGHT);
+                    "<svg id=\"%s\" xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\""
+                            + " class=\"plot\" viewBox=\"0 0 %d %d\">\n",
+                    id, WIDTH, HEIGHT, WIDTH, HEIGHT);
             Map<String, Integer> rows = new LinkedHashMap<>();
             result.faults().forEach(f -> rows.putIfAbsent(f.nemesis(), rows.size()));
             for (FaultSpan fault : result.faults()) {
                 strip(fault, rows.getOrDefault(fault.nemesis(), 0));
             }
-            rows.forEach(
-                    (name, row) -> out.add("<text x=\"%d\" y=\"%d\">%s</text>\n", LEFT + 4, row * STRIP + 11, name));
-            for (int i = 0; i <= 6; i++) {
+            rows.forEach((name, row) ->
+                    out.add("<text class=\"nemesis\" x=\"%d\" y=\"%d\">%s</text>\n", LEFT + 4, row * STRIP + 11, name));
+            for (int i = 1; i <= 6; i++) {
                 long at = nanos / 6 * i;
                 out.add(
                         "<text x=\"%.0f\" y=\"%d\" text-anchor=\"end\">%.0f s</text>\n",
@@ -226,9 +227,9 @@ final class ReportPage {
         void label(double share, String text) {
             double y = y(share);
             out.add(
-                    "<line x1=\"%d\" x2=\"%d\" y1=\"%.1f\" y2=\"%.1f\" stroke=\"#ddd\"/><text x=\"4\" y=\"%.1f\">%s"
-                            + "</text>\n",
-                    LEFT, WIDTH - 10, y, y, y + 4, text);
+                    "<line x1=\"%d\" x2=\"%d\" y1=\"%.1f\" y2=\"%.1f\" stroke=\"#ddd\"/>"
+                            + "<text x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%s</text>\n",
+                    LEFT, WIDTH - 10, y, y, LEFT - 6, y + 4, text);
         }
     }
 

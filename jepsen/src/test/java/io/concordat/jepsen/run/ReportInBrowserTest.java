@@ -43,6 +43,9 @@ class ReportInBrowserTest {
               + ";boxes " + document.querySelectorAll("#timeline rect").length
               + ";below " + (top_("#culprit") > top_("#nemeses"))
               + ";outside " + document.querySelectorAll("[src],link,iframe,image").length + ";";
+            document.getElementById("measured").hidden = true;
+            document.body.style.width = "330px";
+            document.title = "on a phone " + document.body.scrollWidth;
             </script></body>
             """;
 
@@ -77,6 +80,7 @@ class ReportInBrowserTest {
         assertThat(measured.group(8)).as("boxes").isEqualTo("3");
         assertThat(measured.group(9)).isEqualTo("true");
         assertThat(measured.group(10)).as("what is loaded from elsewhere").isEqualTo("0");
+        assertThat(dom).contains("<title>on a phone 330</title>", "width=device-width");
     }
 
     /** Two writes, then a read of the first. */
