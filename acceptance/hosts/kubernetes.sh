@@ -4,7 +4,8 @@
 #
 # A real kube-apiserver validates the manifest of the archive under the "restricted" pod security level, and the StatefulSet
 # controller creates its pods. Each pod's command then runs as a process on a loopback address of its own: the cluster forms,
-# a wiped first pod replaces itself, a fourth pod joins and leaves, the etcd port opens. No container runs. At most 5 minutes.
+# a wiped first pod replaces itself, a fourth pod joins and leaves, the etcd port opens, and the maintenance pod inspects
+# and recovers a member. No container runs. At most 6 minutes.
 # Needs etcd, kubectl, kube-apiserver and kube-controller-manager (conda-forge: etcd, kubernetes). PORT: the first of 30 ports.
 . "$(dirname "$0")/../lib/lib.sh"
 needs etcd kubectl kube-apiserver kube-controller-manager openssl curl
@@ -149,4 +150,19 @@ for i in 0 1 2; do cp "$WORK"/{tls.key,tls.crt,ca.crt} "$WORK/pod-$i/etc/concord
 expect "the running pods add the service etcd" run config set services counter,lock,limiter,etcd
 expect "its port serves a client with a certificate" within 30 curl -fsS --noproxy '*' --max-time 5 --cacert "$WORK/ca.crt" \
   --cert "$WORK/tls.crt" --key "$WORK/tls.key" "https://$(address 1):$((PORT + 23))/health"
+
+# maintain ARGUMENT...: runs the program with the environment of the maintenance pod, on the volumes of pod 2
+maintain() {
+  k get pod concordat-maintenance -o json > "$WORK/pod-2.json" && (in_pod 2 "$@")
+}
+for i in 0 1 2; do stop_pod "$i"; done
+expect "the maintenance pod is accepted" k apply --validate=strict --warnings-as-errors -f "${MANIFEST%.yaml}-maintenance.yaml"
+expect "its claim exists" k get pvc "$(k get pod concordat-maintenance -o jsonpath='{..claimName}')"
+expect "it lists the log" maintain inspect log "$WORK/pod-2/node"
+expect "it recovers the member" maintain recover "$WORK/pod-2/node" --yes
+expect "it shows the recovered data" grep -q hits <(maintain inspect state "$WORK/pod-2/node" --map counter)
+rm -rf "$WORK"/pod-{0,1}/{node,tmp}
+for i in 0 1 2; do start_pod "$i"; done
+expect "the emptied pods join the survivor" ready 0 1 2
+expect "the data is there" counts 4
 finish "{\"kubernetes\":\"$VERSION\",\"seconds\":$SECONDS}"
