@@ -12,6 +12,7 @@
     <module>turns</module>
     <module>concordat</module>
     <module>ledger</module>
+    <module>jackson</module>
     <module>jgroups</module>
     <module>ratis</module>
     <module>jraft</module>

@@ -3,6 +3,7 @@ package io.concordat.benchmark.jgroups;
 import io.concordat.benchmark.load.EmbeddedLedger;
 import io.concordat.benchmark.load.LedgerLoad;
 import io.concordat.benchmark.load.PlainLedger;
+import io.concordat.benchmark.load.PlainMachine;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.jgroups.raft.RaftHandle;
@@ -16,21 +17,26 @@ public final class JgroupsLedger implements EmbeddedLedger {
     }
 
     public static void main(String[] arguments) {
+        LedgerLoad.serve(() -> new JgroupsLedger(start(arguments, new PlainLedger())));
+    }
+
+    static RaftHandle start(String[] arguments, PlainMachine machine) throws Exception {
         int self = Integer.parseInt(arguments[0]);
         int basePort = Integer.parseInt(arguments[1]);
-        LedgerLoad.serve(() -> {
-            RaftHandle raft = JgroupsMember.join(
-                    JgroupsMember.channel(self, basePort, arguments[2], null), new JgroupsBalances());
-            // The next member starts when this line is in the log.
-            System.err.println("ready");
-            return new JgroupsLedger(raft);
-        });
+        RaftHandle raft = JgroupsMember.join(
+                JgroupsMember.channel(self, basePort, arguments[2], null), new JgroupsMachine(machine));
+        // The next member starts when this line is in the log.
+        System.err.println("ready");
+        return raft;
+    }
+
+    static CompletableFuture<Long> submit(RaftHandle raft, byte[] request) throws Exception {
+        return raft.setAsync(request, 0, request.length, null).thenApply(JgroupsLedger::decode);
     }
 
     @Override
     public CompletableFuture<Long> add(String account, long amount) throws Exception {
-        byte[] request = PlainLedger.request(account, amount);
-        return raft.setAsync(request, 0, request.length, null).thenApply(JgroupsLedger::decode);
+        return submit(raft, PlainLedger.request(account, amount));
     }
 
     @Override

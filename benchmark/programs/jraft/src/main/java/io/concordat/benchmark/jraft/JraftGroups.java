@@ -50,7 +50,7 @@ public final class JraftGroups implements GroupsLoad.Member {
     }
 
     private static NodeOptions options(JraftGroup peers, Path directory) {
-        NodeOptions options = JraftMember.options(peers, new JraftBalances(new PlainLedger()), directory);
+        NodeOptions options = JraftMember.options(peers, new JraftMachine(new PlainLedger()), directory);
         // Heartbeats follow this timeout, and those of idle groups take CPU time from the system that is measured.
         options.setElectionTimeoutMs(10_000);
         options.setSharedTimerPool(true);

@@ -20,20 +20,23 @@ import java.util.concurrent.CountDownLatch;
  * its number from 0, the base port, its directory.
  */
 public final class JraftMember {
+    static final int SNAPSHOT_SECONDS = 30;
+
     private JraftMember() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        start(arguments, new JraftCounter());
+        start(arguments, new JraftCounter(), SNAPSHOT_SECONDS);
         System.out.println("ready");
         new CountDownLatch(1).await();
     }
 
-    static Node start(String[] arguments, StateMachine machine) {
+    /** With 0 for {@code snapshotSeconds}, no timer starts snapshots. */
+    static Node start(String[] arguments, StateMachine machine, int snapshotSeconds) {
         JraftGroup group = new JraftGroup(Integer.parseInt(arguments[1]));
         PeerId self = group.member(Integer.parseInt(arguments[0]));
         NodeOptions options = options(group, machine, Path.of(arguments[2]));
         options.setSnapshotUri(Path.of(arguments[2], "snapshot").toString());
-        options.setSnapshotIntervalSecs(30);
+        options.setSnapshotIntervalSecs(snapshotSeconds);
         // With the default of 1 s, a leader steps down while the other systems start.
         options.setElectionTimeoutMs(3_000);
         RpcServer server = server(self);

@@ -13,7 +13,7 @@ public final class ConcordatGroups implements GroupsLoad.Member {
 
     public static void main(String[] arguments) {
         GroupsLoad.serve(() -> {
-            Node node = ConcordatLedger.start(arguments, GroupsLoad.GROUPS);
+            Node node = ConcordatLedger.start(arguments, GroupsLoad.GROUPS, Ledger::new);
             return GroupsLoad.GROUPS.stream()
                     .map(group -> new ConcordatGroups(new ConcordatLedger(node, group)))
                     .toList();

@@ -3,6 +3,7 @@ package io.concordat.benchmark.ledger;
 import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
 import io.concordat.api.Node;
+import io.concordat.api.StateMachine;
 import io.concordat.api.TypedGroup;
 import io.concordat.benchmark.load.EmbeddedLedger;
 import io.concordat.benchmark.load.LedgerLoad;
@@ -10,13 +11,14 @@ import io.concordat.error.StartRefused;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * A program that embeds a member of Concordat. Arguments: its directory, and unless {@code concordat init} has written
  * that, its name, the peers, the file with their secret, and any settings as KEY=VALUE.
  */
 public final class ConcordatLedger implements EmbeddedLedger {
-    private static final String GROUP = "ledger";
+    static final String GROUP = "ledger";
 
     private final Node node;
     private final String group;
@@ -29,11 +31,11 @@ public final class ConcordatLedger implements EmbeddedLedger {
     }
 
     public static void main(String[] arguments) {
-        LedgerLoad.serve(() -> new ConcordatLedger(start(arguments, List.of(GROUP)), GROUP));
+        LedgerLoad.serve(() -> new ConcordatLedger(start(arguments, List.of(GROUP), Ledger::new), GROUP));
     }
 
-    /** Starts a member with a ledger in each of these groups. */
-    static Node start(String[] arguments, List<String> groups) throws StartRefused {
+    /** Starts a member with a machine in each of these groups. */
+    static Node start(String[] arguments, List<String> groups, Supplier<StateMachine> machine) throws StartRefused {
         NodeBuilder member = Concordat.node(Path.of(arguments[0]));
         if (arguments.length > 1) {
             member = member.self(arguments[1]).peers(arguments[2]).secret(Path.of(arguments[3]));
@@ -43,7 +45,7 @@ public final class ConcordatLedger implements EmbeddedLedger {
             member = member.set(setting[0], setting[1]);
         }
         for (String group : groups) {
-            member = member.host(group, Ledger::new);
+            member = member.host(group, machine);
         }
         return member.start();
     }
@@ -66,6 +68,10 @@ public final class ConcordatLedger implements EmbeddedLedger {
 
     @Override
     public boolean leads() {
+        return leads(node, group);
+    }
+
+    static boolean leads(Node node, String group) {
         return List.of("leader", "primary").contains(node.status(group).role());
     }
 }

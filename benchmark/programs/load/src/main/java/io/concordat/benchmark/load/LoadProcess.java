@@ -20,7 +20,7 @@ import org.HdrHistogram.Histogram;
  * line of its input: {@code OPERATION CONNECTIONS OUTSTANDING SETTLING-MILLIS MEASURED-MILLIS}. Of a turn it prints
  * three lines: {@code begun} and {@code measured NANOS} around the measured time, and {@code drained FAILED
  * LATENCIES}. The latencies are a histogram of microseconds in Base64. The line {@code leads} is answered with {@code
- * leads NUMBER-OF-GROUPS}.
+ * leads NUMBER-OF-GROUPS}, and {@code fill} with {@code filled}.
  */
 public final class LoadProcess {
     /** The system property with the number of connections that the largest turn needs. */
@@ -57,6 +57,9 @@ public final class LoadProcess {
             for (String line = orders.readLine(); line != null; line = orders.readLine()) {
                 if (line.equals("leads")) {
                     answers.println("leads " + workload.groupsLed());
+                } else if (line.equals("fill")) {
+                    workload.fill();
+                    answers.println("filled");
                 } else {
                     String[] words = line.split(" ", -1);
                     int[] order = Arrays.stream(words)
@@ -94,7 +97,7 @@ public final class LoadProcess {
         return loop.latencies();
     }
 
-    private static <T> T patiently(Callable<T> attempt, long began) throws Exception {
+    static <T> T patiently(Callable<T> attempt, long began) throws Exception {
         while (true) {
             try {
                 return attempt.call();

@@ -4,7 +4,7 @@ package io.concordat.benchmark.load;
 public enum Operation {
     /** A remote client sends a command. */
     COMMAND,
-    /** A program adds to an account of its embedded ledger. */
+    /** A program adds to an account of its embedded ledger, or changes a record of its shop. */
     WRITE,
     /** A program reads an account, linearizably. */
     READ,

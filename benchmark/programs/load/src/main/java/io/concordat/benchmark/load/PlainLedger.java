@@ -1,15 +1,15 @@
 package io.concordat.benchmark.load;
 
 import java.io.DataInput;
-import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The ledger for libraries that replicate only bytes. One thread changes it, and any thread may read it. */
-public final class PlainLedger {
+public final class PlainLedger implements PlainMachine {
     private final Map<String, Long> balances = new ConcurrentHashMap<>();
 
     /** A request with the amount 0 only reads. */
@@ -22,6 +22,7 @@ public final class PlainLedger {
     }
 
     /** Returns the balance after the request. */
+    @Override
     public long execute(ByteBuffer request) {
         long amount = request.getLong();
         byte[] name = new byte[request.remaining()];
@@ -34,15 +35,19 @@ public final class PlainLedger {
         return balances.getOrDefault(account, 0L);
     }
 
-    public void save(DataOutput out) throws IOException {
-        out.writeInt(balances.size());
-        for (Map.Entry<String, Long> entry : balances.entrySet()) {
-            out.writeUTF(entry.getKey());
-            out.writeLong(entry.getValue());
-        }
+    @Override
+    public Snapshot snapshot() {
+        Map<String, Long> copy = new HashMap<>(balances);
+        return out -> {
+            out.writeInt(copy.size());
+            for (Map.Entry<String, Long> entry : copy.entrySet()) {
+                out.writeUTF(entry.getKey());
+                out.writeLong(entry.getValue());
+            }
+        };
     }
 
-    /** No account is ever removed, so a later snapshot replaces them all. */
+    @Override
     public void load(DataInput in) throws IOException {
         for (int left = in.readInt(); left > 0; left--) {
             balances.put(in.readUTF(), in.readLong());

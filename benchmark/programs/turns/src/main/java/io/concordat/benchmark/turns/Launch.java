@@ -4,6 +4,7 @@ import io.concordat.benchmark.load.GroupsLoad;
 import io.concordat.benchmark.load.LoadProcess;
 import io.concordat.benchmark.load.Loopback;
 import io.concordat.benchmark.load.SharedKey;
+import io.concordat.benchmark.load.ShopLoad;
 import java.io.File;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -69,6 +70,8 @@ final class Launch {
                 RunningSystem running = RunningSystem.whenReady(system, children, nodes, List.of());
                 if (suite == Suite.GROUPS) {
                     openSessions(running);
+                } else {
+                    running.fill();
                 }
                 return running;
             }
@@ -172,9 +175,15 @@ final class Launch {
     }
 
     private Process ledger(String classPath, String prefix, int member, List<String> arguments) throws IOException {
-        String main = prefix + (suite == Suite.GROUPS ? "Groups" : "Ledger");
+        String main = prefix
+                + switch (suite) {
+                    case GROUPS -> "Groups";
+                    case ORDERS, DOCUMENTS -> "Shop";
+                    default -> "Ledger";
+                };
         // No tuning, only a limit: by default, each of the many JVMs may take a quarter of the machine's memory.
-        ProcessBuilder builder = command(java(List.of("-Xmx1g"), classPath, main), arguments);
+        List<String> options = List.of("-Xmx1g", "-D" + ShopLoad.DATA + "=" + suite);
+        ProcessBuilder builder = command(java(options, classPath, main), arguments);
         Process program = children.start(builder.redirectError(log("node-" + member)));
         nodes.add(program);
         return program;

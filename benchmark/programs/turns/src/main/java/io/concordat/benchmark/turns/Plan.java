@@ -58,6 +58,11 @@ record Plan(
                         new Point(Operation.LOCAL_READ, Point.ALL_MEMBERS, 48),
                         new Point(Operation.ARRIVING_WRITE, Point.THE_LEADER, 300),
                         new Point(Operation.ARRIVING_READ, Point.THE_LEADER, 300));
+            case ORDERS ->
+                List.of(
+                        new Point(Operation.WRITE, Point.THE_LEADER, 1_024),
+                        new Point(Operation.ARRIVING_WRITE, Point.THE_LEADER, 2_000));
+            case DOCUMENTS -> List.of(new Point(Operation.WRITE, Point.THE_LEADER, 64));
             case GROUPS ->
                 List.of(
                         new Point(Operation.GROUP_WRITE, 1, 100),
@@ -98,8 +103,14 @@ record Plan(
 
     /** Before the measured time of a turn, so that queues are full and sleeping groups are awake. */
     Duration settling(Point point) {
-        return Duration.ofMillis(suite == Suite.GROUPS ? 500 : 200)
-                .plusMillis(4L * point.delays().roundTripMillis());
+        int millis =
+                switch (suite) {
+                    case REMOTE, EMBEDDED, LOCKS -> 200;
+                    case GROUPS -> 500;
+                    // The system of the previous turn may still be writing a snapshot.
+                    case ORDERS, DOCUMENTS -> 1_000;
+                };
+        return Duration.ofMillis(millis + 4L * point.delays().roundTripMillis());
     }
 
     int connections() {

@@ -44,6 +44,12 @@ final class RunningSystem {
         return running;
     }
 
+    void fill() throws IOException, InterruptedException {
+        Loader leader = leaders(1).get(0);
+        leader.order("fill");
+        leader.await("filled");
+    }
+
     void kill() {
         children.kill();
     }
@@ -59,7 +65,7 @@ final class RunningSystem {
         int outstanding = point.outstanding();
         if (plan.suite() == Suite.GROUPS) {
             active = leaders(GroupsLoad.GROUPS.size());
-        } else if (plan.suite() == Suite.EMBEDDED && point.connections() == Point.THE_LEADER) {
+        } else if (plan.suite().embeds() && point.connections() == Point.THE_LEADER) {
             active = leaders(1);
         } else {
             outstanding /= loaders.size();

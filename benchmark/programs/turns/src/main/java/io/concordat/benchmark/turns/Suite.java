@@ -6,6 +6,8 @@ import java.util.Locale;
 enum Suite {
     REMOTE("Synced commands of 256 bytes"),
     EMBEDDED("A ledger, embedded in the programs that use it"),
+    ORDERS("200,000 orders, embedded in the programs that change them"),
+    DOCUMENTS("500 documents of 100 kB, embedded in the programs that replace them"),
     GROUPS("100 commands under way in programs that host 100 groups"),
     LOCKS("Acquiring and releasing a lock");
 
@@ -17,7 +19,7 @@ enum Suite {
 
     /** Whether the nodes are programs that load themselves, without a client. */
     boolean embeds() {
-        return this == EMBEDDED || this == GROUPS;
+        return this != REMOTE && this != LOCKS;
     }
 
     static Suite ofOption(String option) {

@@ -1,0 +1,69 @@
+package io.concordat.benchmark.ledger;
+
+import io.concordat.api.Codec;
+import io.concordat.api.Command;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Node;
+import io.concordat.api.Query;
+import io.concordat.api.StateMap;
+import io.concordat.api.TypedGroup;
+import io.concordat.api.TypedStateMachine;
+import io.concordat.benchmark.load.Shop;
+import io.concordat.benchmark.load.ShopLoad;
+import io.concordat.records.RecordCodec;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** A program that embeds the shop as a typed state machine. It takes the arguments of {@link ConcordatLedger}. */
+@SuppressWarnings("NullAway.Init") // open is called before any request
+public final class ConcordatShop extends TypedStateMachine<Shop.Request, Long> implements Shop {
+    private static final Codec.Pair<Request, Long> CODEC = RecordCodec.pair(Request.class, Long.class);
+
+    private StateMap<Order> orders;
+    private StateMap<Document> documents;
+
+    private ConcordatShop() {
+        super(CODEC);
+    }
+
+    public static void main(String[] arguments) {
+        ShopLoad.serve(() -> {
+            String group = ConcordatLedger.GROUP;
+            Node node = ConcordatLedger.start(arguments, List.of(group), ConcordatShop::new);
+            TypedGroup<Request, Long> shop = new TypedGroup<>(node.group(group), CODEC);
+            return new ShopLoad(shop::submit, () -> ConcordatLedger.leads(node, group));
+        });
+    }
+
+    @Override
+    public void open(KeyedState state) {
+        orders = new StateMap<>(state, "orders", RecordCodec.of(Order.class));
+        documents = new StateMap<>(state, "documents", RecordCodec.of(Document.class));
+    }
+
+    @Override
+    protected Long execute(Request request, Command context) {
+        return serve(request);
+    }
+
+    @Override
+    protected Long answer(Request request, Query context) {
+        throw new UnsupportedOperationException("every request of the shop writes");
+    }
+
+    @Override
+    public @Nullable Order order(UUID id) {
+        return orders.get(id.toString());
+    }
+
+    @Override
+    public void put(Order order) {
+        orders.put(order.id().toString(), order);
+    }
+
+    @Override
+    public void put(Document document) {
+        documents.put(document.id().toString(), document);
+    }
+}
