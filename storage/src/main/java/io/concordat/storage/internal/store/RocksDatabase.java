@@ -26,6 +26,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -226,12 +227,15 @@ final class RocksDatabase implements StoreDatabase {
         compactor.purge(waitForViews);
     }
 
-    /** Rewrites the tables that overlap the range, without the entries that no snapshot shows. */
-    void compact(KeyRange range) throws IOException {
+    /**
+     * Rewrites the tables that overlap the range, without the entries that no snapshot shows. RocksDB may move a table
+     * to the last level with its removed keys, so {@code lastLevel} says which tables there are rewritten too.
+     */
+    void compact(KeyRange range, BottommostLevelCompaction lastLevel) throws IOException {
         flush();
         Bytes end = range.end();
         whileOpen(() -> {
-            try (CompactRangeOptions how = StoreTuning.compaction()) {
+            try (CompactRangeOptions how = StoreTuning.compaction(lastLevel)) {
                 // RocksDB's binding takes a missing end for the empty key.
                 rocks.compactRange(
                         rocks.getDefaultColumnFamily(),

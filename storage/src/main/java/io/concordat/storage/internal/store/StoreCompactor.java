@@ -13,6 +13,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,7 +87,7 @@ final class StoreCompactor {
         if (debt.owesAll(tableBytes)) {
             running = true;
             debt.compactingAll();
-            return () -> compact(KeyRange.all(), liveBytes());
+            return () -> compact(KeyRange.all(), liveBytes(), RocksVersions.rewritingLastLevel());
         }
         KeyRange gap = debt.owedGap();
         running = gap != null;
@@ -130,14 +131,15 @@ final class StoreCompactor {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the purge of " + directory + " was interrupted");
         }
-        compact(KeyRange.all(), liveBytes());
+        // Even a table that is newer than this call may come from a compaction that began under an open view.
+        compact(KeyRange.all(), liveBytes(), BottommostLevelCompaction.kForce);
     }
 
     private void compactGap(KeyRange gap) throws IOException {
         long began = System.nanoTime();
         long tookNanos = FAILURE_NANOS;
         try {
-            compact(gap, GAP_BYTES);
+            compact(gap, GAP_BYTES, RocksVersions.rewritingLastLevel());
             tookNanos = System.nanoTime() - began;
         } finally {
             synchronized (this) {
@@ -147,12 +149,12 @@ final class StoreCompactor {
     }
 
     /** RocksDB accepts no more writes after a compaction has filled the disk. */
-    private void compact(KeyRange range, long mostBytes) throws IOException {
+    private void compact(KeyRange range, long mostBytes, BottommostLevelCompaction lastLevel) throws IOException {
         long needed = Math.min(mostBytes, database.tableBytes()) + SPARE_BYTES;
         if (Files.getFileStore(directory).getUsableSpace() < needed) {
             throw new IOException("a compaction of " + directory + " needs " + (needed >> 20)
                     + " MiB of free space: enlarge the volume");
         }
-        database.compact(range);
+        database.compact(range, lastLevel);
     }
 }

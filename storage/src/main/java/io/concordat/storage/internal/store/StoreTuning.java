@@ -3,6 +3,7 @@ package io.concordat.storage.internal.store;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.CompressionType;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
@@ -29,11 +30,8 @@ final class StoreTuning {
 
     private StoreTuning() {}
 
-    /** RocksDB may move a table to the last level with its removed keys, so that level is rewritten too. */
-    static CompactRangeOptions compaction() {
-        return new CompactRangeOptions()
-                .setExclusiveManualCompaction(false)
-                .setBottommostLevelCompaction(RocksVersions.rewritingLastLevel());
+    static CompactRangeOptions compaction(BottommostLevelCompaction lastLevel) {
+        return new CompactRangeOptions().setExclusiveManualCompaction(false).setBottommostLevelCompaction(lastLevel);
     }
 
     static Options options() {
