@@ -53,6 +53,9 @@ public final class QuietLogging extends ContextAwareBase implements Configurator
         if (Level.ERROR.equals(root.getLevel())) {
             // A mistake in an identity file concerns the user of any command.
             context.getLogger(ClientFile.class).setLevel(Level.WARN);
+            // Under PBFT, nothing else tells a command that waits for a lock that its cluster has been replaced.
+            context.getLogger("io.concordat.client.internal.link.ConnectionErrors")
+                    .setLevel(Level.WARN);
         }
         if (Boolean.getBoolean(NOTES)) {
             context.getLogger(LimitLog.class).setLevel(Level.INFO);

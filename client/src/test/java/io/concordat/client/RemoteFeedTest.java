@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.api.Changes;
+import io.concordat.api.Outcome;
 import io.concordat.api.Subscription;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Roster;
+import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.feed.internal.FeedBatch;
 import io.concordat.feed.internal.FeedPage;
 import io.concordat.transport.Frame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +79,49 @@ class RemoteFeedTest {
         nodes.node(2).silent = false;
         nodes.run(Duration.ofSeconds(12));
         assertHasFailed(subscription, "WRONG_IDENTITY", "node 3: its own reason");
+    }
+
+    private void replaceClusterExceptAt(Integer... down) {
+        nodes.network.down.addAll(List.of(down));
+        nodes.network.rejection = "WRONG_IDENTITY";
+        nodes.network.rejectionText = UnexpectedKey.message(Set.of(Bytes.utf8("old")), Bytes.utf8("new"));
+    }
+
+    @Test
+    void aListenerIsToldToReconnectWhenOneMemberWasRecovered() {
+        nodes = new ChangingNodes("raft", 3);
+        replaceClusterExceptAt(2, 3);
+        Subscription subscription = listen();
+        nodes.run(Duration.ofSeconds(10));
+
+        assertHasFailed(subscription, "WRONG_IDENTITY", "new cluster.toml");
+    }
+
+    @Test
+    void aWaitingCallEndsWhenOneMemberWasRecoveredButNotDuringAShortOutage() {
+        nodes = new ChangingNodes("raft", 3);
+        replaceClusterExceptAt(2, 3);
+        CompletableFuture<Outcome> call = nodes.client().query(Bytes.EMPTY, Duration.ofHours(1));
+        nodes.run(Duration.ofSeconds(5));
+        assertThat(call).isNotDone();
+
+        nodes.run(Duration.ofSeconds(5));
+        assertThat(call.getNow(null)).asString().contains("WRONG_IDENTITY", "new cluster.toml");
+    }
+
+    @Test
+    void underPbftOneMemberCannotDeclareTheClusterReplaced() {
+        replaceClusterExceptAt(2, 3, 4);
+        Subscription subscription = listen();
+        CompletableFuture<Outcome> call = nodes.client().query(Bytes.EMPTY, Duration.ofHours(1));
+        nodes.run(Duration.ofSeconds(30));
+        assertThat(subscription.ended()).isNotDone();
+        assertThat(call).isNotDone();
+
+        nodes.network.down.remove(2);
+        nodes.run(Duration.ofSeconds(10));
+        assertHasFailed(subscription, "new cluster.toml");
+        assertThat(call.getNow(null)).asString().contains("new cluster.toml");
     }
 
     @Test

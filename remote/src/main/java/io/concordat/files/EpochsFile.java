@@ -47,6 +47,21 @@ public final class EpochsFile {
         }
     }
 
+    /**
+     * As {@link #read}, but ignores the file of another cluster. A client has left it there before a restore or a
+     * recovery replaced {@code cluster.toml}.
+     */
+    public static EpochHistory readAsClient(Path directory, ClusterFile first) {
+        try {
+            return read(directory, first);
+        } catch (ConfigRefused e) {
+            if (e.code() != ErrorCode.WRONG_CLUSTER) {
+                throw e;
+            }
+            return first.history();
+        }
+    }
+
     /** The latest epoch that one of {@code directories} proves. Files that cannot be read or verified are ignored. */
     public static EpochHistory newest(List<Path> directories, ClusterFile first) {
         EpochHistory newest = first.history();

@@ -1,7 +1,6 @@
 package io.concordat.remote;
 
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.error.ErrorCode;
 import io.concordat.files.AddressOverrides;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
@@ -31,15 +30,7 @@ record KnownCluster(ClusterFile first, EpochHistory history, @Nullable Path dire
 
     /** With the epochs that {@code directory} holds. Throws {@link ConfigRefused} if their file is damaged. */
     static KnownCluster in(Path directory, ClusterFile first) {
-        try {
-            return new KnownCluster(first, EpochsFile.read(directory, first), directory);
-        } catch (ConfigRefused e) {
-            if (e.code() != ErrorCode.WRONG_CLUSTER) {
-                throw e;
-            }
-            // A client has left it there before cluster.toml was replaced by that of another cluster.
-            return new KnownCluster(first, first.history(), directory);
-        }
+        return new KnownCluster(first, EpochsFile.readAsClient(directory, first), directory);
     }
 
     /** Reads {@code clusterFile} and the epochs beside it. Throws {@link ConfigRefused}. */

@@ -23,6 +23,7 @@ import io.concordat.client.internal.link.Messages;
 import io.concordat.client.internal.link.Messages.Answer;
 import io.concordat.client.internal.link.NodeConnection;
 import io.concordat.client.internal.link.NodeConnections;
+import io.concordat.client.internal.link.Rejection;
 import io.concordat.client.internal.link.Setups;
 import io.concordat.client.internal.reads.IdempotentRequests;
 import io.concordat.client.internal.reads.OwnFollowerReads;
@@ -558,26 +559,27 @@ public final class ClientCore {
         }
     }
 
-    private record Rejection(ErrorCode code, String message) {}
-
     /** If a quorum rejects this client and the other voters are down, callers get the reason now, not a timeout. */
     private void endIfRejected() {
         rejections.keySet().retainAll(context.setup.nodes());
         int voters = context.setup.nodes().size();
-        if (rejections.size() == voters
+        Rejection replaced = context.errors.replacement();
+        if (replaced != null) {
+            endAll(replaced.code(), replaced.message());
+        } else if (rejections.size() == voters
                 || (rejections.size() >= voters - Setups.toleratedFaults(context.setup)
                         && context.errors.allFailed())) {
             Rejection first = rejections.values().iterator().next();
-            if (known != null && first.code == ErrorCode.MALFORMED) {
+            if (known != null && first.code() == ErrorCode.MALFORMED) {
                 endUnlessLimitsChanged(first);
                 return;
             }
             boolean revocable = known != null
-                    && first.code == ErrorCode.WRONG_IDENTITY
-                    && !Advice.isIn(first.message)
-                    && !UnexpectedKey.isIn(first.message);
+                    && first.code() == ErrorCode.WRONG_IDENTITY
+                    && !Advice.isIn(first.message())
+                    && !UnexpectedKey.isIn(first.message());
             String cause = revocable ? "; if this client's key was revoked, ask an administrator for a new one" : "";
-            endAll(first.code, context.errors.withAdvice(first.message + cause));
+            endAll(first.code(), context.errors.withAdvice(first.message() + cause));
         }
     }
 
@@ -590,7 +592,7 @@ public final class ClientCore {
             Futures.whenDone(refresh.run(), () -> {
                 router.hold(false);
                 if (history() == before) {
-                    endAll(why.code, context.errors.withAdvice(why.message));
+                    endAll(why.code(), context.errors.withAdvice(why.message()));
                 }
                 pump();
             });

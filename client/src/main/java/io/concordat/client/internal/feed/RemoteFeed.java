@@ -8,6 +8,7 @@ import io.concordat.change.internal.RemovedGroup;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.Rejection;
 import io.concordat.client.internal.link.RequestFailures;
 import io.concordat.client.internal.routing.RollCall;
 import io.concordat.config.internal.FaultModel;
@@ -162,7 +163,10 @@ public final class RemoteFeed {
         if (served) {
             client.groupAnswered();
         }
-        if (served || refusing.size() < tally.vouchers()) {
+        Rejection replaced = context.errors.replacement();
+        if (!served && replaced != null) {
+            delivery.end(new ClientException(replaced.code(), replaced.message()));
+        } else if (served || refusing.size() < tally.vouchers()) {
             refusedSince = NOT_REFUSED;
         } else {
             refusedSince = Math.min(refusedSince, context.now());
@@ -194,7 +198,7 @@ public final class RemoteFeed {
     }
 
     /** With the reason that most of them give. */
-    private static ClientException refusal(List<FeedSource> refusing) {
+    private ClientException refusal(List<FeedSource> refusing) {
         ErrorCode commonest = refusing.stream()
                 .map(RemoteFeed::code)
                 .max(Comparator.comparingLong(code ->
@@ -202,10 +206,10 @@ public final class RemoteFeed {
                 .orElseThrow();
         return new ClientException(
                 commonest,
-                refusing.stream()
+                context.errors.withAdviceIfForeign(refusing.stream()
                         .map(each -> "node " + each.node + ": "
                                 + RequestFailures.reason(Objects.requireNonNull(each.refusal())))
-                        .collect(Collectors.joining("; ", "the members refuse to send changes (", ")")));
+                        .collect(Collectors.joining("; ", "the members refuse to send changes (", ")"))));
     }
 
     private static ErrorCode code(FeedSource refusing) {

@@ -7,6 +7,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.internal.Logs;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,6 +22,12 @@ public final class ConnectionErrors {
 
     static final int LONGEST_MESSAGE = 300;
 
+    /** A member with a rotated key also looks like another cluster, but only until another member answers again. */
+    private static final long REPLACED_NANOS = 7_000_000_000L;
+
+    private static final String RECONNECT = "It seems that another cluster runs at these addresses. Connect again with"
+            + " its directory; after init, a restore or a recovery it has a new cluster.toml.";
+
     public final ReportedConditions conditions;
 
     private final Clock clock;
@@ -33,6 +40,8 @@ public final class ConnectionErrors {
     private final SortedMap<Integer, Failure> last = new TreeMap<>();
 
     private @Nullable SilentLeader silentLeader;
+    private @Nullable Long seemsReplacedSince;
+    private boolean warnedOfReplacement;
 
     private record Failure(ErrorCode code, String message, long at) {}
 
@@ -76,6 +85,10 @@ public final class ConnectionErrors {
     public void opened(int node) {
         everOpened = true;
         last.remove(node);
+        if (voters.contains(node)) {
+            seemsReplacedSince = null;
+            warnedOfReplacement = false;
+        }
     }
 
     public void failed(int node, ErrorCode code, String message) {
@@ -88,6 +101,45 @@ public final class ConnectionErrors {
             String shown = message.substring(0, Math.min(LONGEST_MESSAGE, message.length()));
             last.put(node, new Failure(code, shown, clock.monotonicNanos()));
         }
+        watchForReplacement();
+    }
+
+    /** A dial to a lost host may take longer than errors are kept, so all voters need to have failed only once. */
+    private void watchForReplacement() {
+        if (!allRefusals(this::isOfAnotherCluster)) {
+            seemsReplacedSince = null;
+        } else if (seemsReplacedSince == null && allFailed()) {
+            seemsReplacedSince = clock.monotonicNanos();
+        }
+        if (!warnedOfReplacement && !signsOfReplacement().isEmpty()) {
+            warnedOfReplacement = true;
+            Logs.of(ConnectionErrors.class)
+                    .warn("No member of this client's cluster answers, so its listeners get no changes and its waiters"
+                            + " no locks. " + RECONNECT);
+        }
+    }
+
+    private List<Failure> signsOfReplacement() {
+        return seemsReplacedSince == null || clock.monotonicNanos() - seemsReplacedSince < REPLACED_NANOS
+                ? List.of()
+                : recent().values().stream().filter(this::isOfAnotherCluster).toList();
+    }
+
+    /**
+     * The refusal for all that waits, if no voter could be reached for a while and those that answer belong to another
+     * cluster; otherwise null. A recovery leaves only one member, so no quorum would ever refuse this client. Under
+     * PBFT f+1 must answer so, because fewer could be lying.
+     */
+    public @Nullable Rejection replacement() {
+        List<Failure> signs = signsOfReplacement();
+        return signs.size() < witnesses
+                ? null
+                : new Rejection(signs.get(0).code, Advice.with(signs.get(0).message, RECONNECT));
+    }
+
+    /** {@code message} about refused connections, with advice if they all come from another cluster. */
+    public String withAdviceIfForeign(String message) {
+        return allRefusals(this::isOfAnotherCluster) ? Advice.with(message, RECONNECT) : message;
     }
 
     /** The members {@code namedBy} have just said that {@code leader} leads, and it has not answered itself. */
@@ -158,10 +210,7 @@ public final class ConnectionErrors {
 
     public String withAdvice(String message) {
         if (allRefusedWith(ErrorCode.WRONG_CLUSTER) || (allFailed() && allRefusals(this::isOfAnotherCluster))) {
-            return Advice.with(
-                    message,
-                    "It seems that another cluster runs at these addresses. Connect again with its directory;"
-                            + " after init, a restore or a recovery it has a new cluster.toml.");
+            return Advice.with(message, RECONNECT);
         }
         if (allRefusedWith(ErrorCode.WRONG_CONFIGURATION)
                 || allRefusedWith(ErrorCode.WRONG_VERSION)

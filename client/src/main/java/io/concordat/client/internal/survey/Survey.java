@@ -10,6 +10,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
+import io.concordat.change.internal.RestoreFloor;
 import io.concordat.client.ClientException;
 import io.concordat.client.MemberProgress;
 import io.concordat.client.internal.core.ClientCore;
@@ -240,6 +241,12 @@ public record Survey(
         return progress == null ? 0 : Math.max(0, progress.appliedIndex());
     }
 
+    /** A log that continues above its floor has no batches below it. Early releases did not raise the indexes. */
+    private long lag(NodeReport report, int group, long floor) {
+        long newest = reached(each -> applied(each, group));
+        return Math.max(0, newest - Math.max(applied(report, group), newest > floor ? floor : 0));
+    }
+
     public MemberProgress progress(ClusterMember member) {
         NodeReport report = reports.get(member.node());
         if (report == null) {
@@ -249,11 +256,11 @@ public record Survey(
                     member, old ? 0 : -1, -1, failure == null ? "not asked" : RequestFailures.reason(failure));
         }
         Configuration certified = history.configuration();
-        long lag = (certified == null ? report.configuration() : certified)
-                .groups().stream()
-                        .mapToLong(group ->
-                                Math.max(0, reached(each -> applied(each, group.id())) - applied(report, group.id())))
-                        .sum();
+        Configuration known = certified == null ? report.configuration() : certified;
+        long lag = known.groups().stream()
+                .mapToLong(group ->
+                        lag(report, group.id(), Math.max(RestoreFloor.of(known.settings()), known.floorOf(group))))
+                .sum();
         String waiting = report.groups().values().stream()
                 .map(NodeReport.Progress::waiting)
                 .filter(why -> !why.isEmpty())

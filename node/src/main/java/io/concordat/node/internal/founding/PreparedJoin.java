@@ -34,7 +34,8 @@ public final class PreparedJoin {
             }
             JoinSettings chosen = JoinSettings.of(settings);
             ClusterFile first = ClusterFile.read(clusterFile);
-            EpochHistory known = EpochsFile.read(clusterFile.toAbsolutePath().resolveSibling(""), first);
+            EpochHistory known =
+                    EpochsFile.readAsClient(clusterFile.toAbsolutePath().resolveSibling(""), first);
             ClientIdentity self =
                     new ClientIdentity(ClientFile.read(home.resolve(ClientFile.NAME)), chosen.certificates());
             try (ConcordatAdmin cluster = ConcordatAdmin.open(home, first, known, self, timeout)) {
