@@ -15,6 +15,7 @@ import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Succession;
+import io.concordat.change.internal.VersionOrder;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.UserCode;
@@ -546,8 +547,12 @@ public final class ClusterChanges {
      * A cluster in epoch 0 leaves it also if there is nothing newer, so releases that cannot change no longer start.
      */
     public CompletableFuture<Configuration> upgrade(Duration timeout) {
+        Set<String> warned = new TreeSet<>();
         return run(timeout, (next, survey) -> {
             Configuration upgraded = new CommonVersions(survey).upgraded(next);
+            VersionOrder.ofChange(next, upgraded).stream()
+                    .filter(warned::add)
+                    .forEach(Logs.of(ClusterChanges.class)::warn);
             return upgraded.equals(next) && next.epoch() > 1 ? null : upgraded;
         });
     }

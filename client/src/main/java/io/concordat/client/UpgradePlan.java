@@ -1,6 +1,7 @@
 package io.concordat.client;
 
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.VersionOrder;
 import java.util.List;
 
 /**
@@ -18,5 +19,10 @@ public record UpgradePlan(Configuration present, Configuration upgraded, List<St
     /** Whether the upgrade would activate a newer revision or version. */
     public boolean activates() {
         return !upgraded.equals(present);
+    }
+
+    /** A sentence for each purely numeric version that would fall, because it is hosted before a lower one. */
+    public List<String> warnings() {
+        return VersionOrder.ofChange(present, upgraded);
     }
 }

@@ -6,6 +6,7 @@ import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.GroupEpochs;
 import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.VersionOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,11 @@ public final class ConfigurationDifference {
             lines.add(
                     listed.equals(GroupEpochs.NONE) ? "hand over every group" : "hand over the groups as in " + listed);
         }
-        Stream.of(passedNames(present, next), deletedData(present, next), ofThreshold(present, next))
+        Stream.of(
+                        passedNames(present, next),
+                        deletedData(present, next),
+                        VersionOrder.ofChange(present, next),
+                        ofThreshold(present, next))
                 .flatMap(List::stream)
                 .forEach(warning -> lines.add("WARNING: " + warning));
         return List.copyOf(lines);

@@ -3,6 +3,7 @@ package io.concordat.cli.backup;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.PathArguments;
+import io.concordat.cli.internal.Warnings;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
@@ -60,7 +61,7 @@ public final class BackupCommand extends ResultCommand {
         ClusterFile first = ClusterFile.read(directory.resolve(ClusterFile.NAME));
         ClientFile identity = ClientFile.read(directory.resolve(ClientFile.ADMIN));
         try (ConcordatAdmin admin =
-                ConcordatAdmin.open(directory, first, EpochsFile.read(directory, first), identity, timeout)) {
+                ConcordatAdmin.open(directory, first, EpochsFile.readAsClient(directory, first), identity, timeout)) {
             Warnings warnings = new Warnings();
             Backup written = admin.backup(file, warnings);
             if (PathTarget.of(file).descriptor() == 1) {

@@ -10,6 +10,7 @@ import io.concordat.cli.internal.Confirmation;
 import io.concordat.cli.internal.MachineOptions;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.cli.internal.ProgressLine;
+import io.concordat.cli.internal.Warnings;
 import io.concordat.files.ClientFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.ClusterRecovery;
@@ -116,8 +117,8 @@ public final class RecoverCommand extends ResultCommand {
         Output.say("WARNING: acknowledged commands that node " + MemberNames.shown(survivor) + " did not have are lost."
                 + " The cluster has one member under raft and tolerates no fault: "
                 + (members.joinWithSecret()
-                        ? "start it, then empty the directories of the others and start them."
-                                + " They join with the secret."
+                        ? "start it, then move the files of the others aside, since they may hold lost commands."
+                                + " Started empty, the others join with the secret."
                         : "add members with `concordat member add`."));
         secret.file().ifPresent(given -> members.noteIfSecretIsVoid());
         if (Files.exists(home.resolve(ClientFile.ADMIN))) {

@@ -5,6 +5,7 @@ import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.PathArguments;
 import io.concordat.cli.internal.UnusedOptions;
+import io.concordat.cli.internal.Warnings;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.node.ClusterImport;

@@ -1,16 +1,16 @@
 package io.concordat.cli.change;
 
 import io.concordat.change.Configuration;
-import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.VersionOrder;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.PlainText;
+import io.concordat.cli.internal.Warnings;
 import io.concordat.client.ClientException;
 import io.concordat.client.UpgradePlan;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import io.concordat.remote.ConcordatAdmin;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +47,8 @@ public final class UpgradeCommand implements Runnable {
     @Mixin
     private ChangeOptions options = new ChangeOptions();
 
+    private final Warnings warnings = new Warnings();
+
     /** {@code heldBack} is null if the voters could not be asked after the upgrade. */
     private record Upgraded(Configuration now, @Nullable List<String> heldBack) {}
 
@@ -61,6 +63,7 @@ public final class UpgradeCommand implements Runnable {
         Upgraded done = options.apply(this::upgrade);
         Map<String, Object> result = fields(done.now());
         result.put("heldBack", done.heldBack());
+        warnings.addTo(result);
         options.output.result(result, "epoch " + done.now().epoch() + " runs " + words(done.now()));
     }
 
@@ -69,6 +72,8 @@ public final class UpgradeCommand implements Runnable {
         result.put("heldBack", plan.heldBack());
         result.put("dryRun", true);
         result.put("activates", plan.activates());
+        plan.warnings().forEach(warnings);
+        warnings.addTo(result);
         options.output.result(
                 result,
                 "epoch " + plan.present().epoch() + " runs " + words(plan.present()) + "\nan upgrade would activate "
@@ -79,7 +84,9 @@ public final class UpgradeCommand implements Runnable {
         if (strict) {
             judge(admin.planUpgrade().heldBack());
         }
+        Configuration before = admin.configuration();
         Configuration now = admin.upgrade();
+        VersionOrder.ofChange(before, now).forEach(warnings);
         try {
             List<String> heldBack = admin.heldBack();
             note(heldBack);
@@ -107,25 +114,10 @@ public final class UpgradeCommand implements Runnable {
     }
 
     private static Map<String, Object> fields(Configuration of) {
-        return Json.object("epoch", of.epoch(), "revision", of.revision(), "versions", versions(of));
+        return Json.object("epoch", of.epoch(), "revision", of.revision(), "versions", VersionOrder.versions(of));
     }
 
     private static String words(Configuration of) {
-        return "engine revision " + of.revision() + " and " + versions(of);
-    }
-
-    private static Map<String, Object> versions(Configuration of) {
-        Map<String, Object> versions = new LinkedHashMap<>(of.types());
-        for (GroupDefinition group : of.groups()) {
-            if (of.typeOf(group).isPresent()) {
-                continue;
-            }
-            for (int i = 0; i < group.versions().size(); i++) {
-                String service =
-                        group.services().isEmpty() ? "" : "/" + group.services().get(i);
-                versions.put(group.name() + service, group.versions().get(i));
-            }
-        }
-        return versions;
+        return "engine revision " + of.revision() + " and " + VersionOrder.versions(of);
     }
 }

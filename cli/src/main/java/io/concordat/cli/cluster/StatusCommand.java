@@ -63,7 +63,7 @@ public final class StatusCommand extends ClientCommand {
                 summary ? text -> PlainText.wrapped(text, StatusSummary.WIDTH).forEach(Output::say) : Output::say;
         while (true) {
             Map<String, Report> groups = EachGroup.run(target, group -> ask(group, warn));
-            List<Map<String, Object>> rows = rows(groups, versions(groups));
+            List<Map<String, Object>> rows = rows(groups, versions(groups), summary);
             if (summary) {
                 Output.table(StatusSummary.lines(rows));
             } else {
@@ -154,7 +154,8 @@ public final class StatusCommand extends ClientCommand {
         }
     }
 
-    private static List<Map<String, Object>> rows(Map<String, Report> groups, VersionColumns versions) {
+    private static List<Map<String, Object>> rows(
+            Map<String, Report> groups, VersionColumns versions, boolean summary) {
         List<Map<String, Object>> rows = new ArrayList<>();
         groups.forEach((group, report) -> report.status().answers().forEach((node, answer) -> {
             Map<String, Object> row = Json.object("node", node);
@@ -168,7 +169,8 @@ public final class StatusCommand extends ClientCommand {
             }
             if (answer.status() != null) {
                 report.redundancy().spareVoters().ifPresent(spare -> row.put("spareVoters", spare));
-                row.putAll(versions.of(node, group::equals));
+                // The summary also notes the versions of types, which have no rows.
+                row.putAll(versions.of(node, code -> code.equals(group) || (summary && !groups.containsKey(code))));
             }
             List<String> warnings = report.certificateWarnings(node);
             if (!warnings.isEmpty()) {

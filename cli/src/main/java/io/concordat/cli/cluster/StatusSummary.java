@@ -9,6 +9,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -49,12 +51,33 @@ final class StatusSummary {
                             new Problem(node, kind), first -> new ArrayList<>())
                     .add(new Occurrence(text(row, "group"), detail)));
         }
-        if (!problems.isEmpty()) {
+        List<String> notes = new ArrayList<>(inactiveVersions(rows));
+        problems.forEach((problem, occurrences) -> notes.add(note(problem, occurrences)));
+        if (!notes.isEmpty()) {
             lines.add("");
         }
-        problems.forEach((problem, occurrences) ->
-                lines.addAll(PlainText.wrapped(PlainText.shortened(note(problem, occurrences), LONGEST_NOTE), WIDTH)));
+        notes.forEach(note -> lines.addAll(PlainText.wrapped(PlainText.shortened(note, LONGEST_NOTE), WIDTH)));
         return lines;
+    }
+
+    /** One note for all nodes, because a deployment reaches them all. */
+    private static List<String> inactiveVersions(List<Map<String, Object>> rows) {
+        Set<String> deployed = new TreeSet<>();
+        for (Map<String, Object> row : rows) {
+            if (row.get("newerVersions") instanceof Map<?, ?> newer) {
+                newer.forEach((name, versions) ->
+                        ((List<?>) versions).forEach(version -> deployed.add("version " + version + " of " + name)));
+            }
+            if (row.get("revision") instanceof Integer active
+                    && row.get("newestRevision") instanceof Integer newest
+                    && newest > active) {
+                deployed.add("engine revision " + newest);
+            }
+        }
+        return deployed.isEmpty()
+                ? List.of()
+                : List.of("Deployed but not active: " + String.join(", ", deployed)
+                        + ". See `concordat upgrade --dry-run`.");
     }
 
     private static Map<String, Object> cells(Map<String, Object> row) {

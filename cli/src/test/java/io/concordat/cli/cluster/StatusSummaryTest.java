@@ -26,6 +26,16 @@ class StatusSummaryTest {
     }
 
     @Test
+    void aDeployedVersionThatIsNotActiveIsNotedOnce() {
+        Map<String, ?> deployed =
+                Map.of("newerVersions", Map.of("docs", List.of("2")), "revision", 8, "newestRevision", 9);
+        assertThat(StatusSummary.lines(List.of(row(1, "docs", deployed), row(2, "docs", deployed))))
+                .endsWith(
+                        "",
+                        "Deployed but not active: engine revision 9, version 2 of docs. See `concordat upgrade --dry-run`.");
+    }
+
+    @Test
     void problemsAreExplainedBelowTheTable() {
         List<String> lines = StatusSummary.lines(List.of(
                 Map.of("node", 1, "reachable", false, "error", "connection refused"),

@@ -19,18 +19,32 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.Right;
 import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.Succession;
+import io.concordat.change.internal.VersionOrder;
 import io.concordat.config.Settings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigurationDifferenceTest {
     private static final Configuration NEXT = PRESENT.next();
 
     private static List<String> lines(Configuration next) {
         return ConfigurationDifference.between(PRESENT, next.after(PRESENT));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2,1,1", "10,9,1", "1.10,1.9,1", "99999999999999999999,1,1", "9,10,0", "1,1.1,0", "b,a,0", "2,1-fix,0"})
+    void onlyAPurelyNumericVersionThatFallsGetsAWarning(String from, String to, int warnings) {
+        Configuration present = PRESENT.withType("tenant", from);
+        assertThat(ConfigurationDifference.between(present, present.next().withType("tenant", to)))
+                .filteredOn(line -> line.contains("'tenant' from version " + from + " down to " + to))
+                .hasSize(warnings);
+        assertThat(VersionOrder.ofHosted("tenant", List.of(from, "between", to)))
+                .hasSize(warnings);
     }
 
     /** Also finds a part that a later release adds to the encoding, once this configuration has it. */

@@ -7,6 +7,7 @@ import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.MachineOfType;
 import io.concordat.change.internal.MachineVersions;
 import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.VersionOrder;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.MachineFailure;
@@ -27,6 +28,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The code that a node has: each version of its program's machines, and of the services on its class path. An epoch
@@ -56,6 +58,8 @@ public final class MachineCatalog {
                 }
             }
             machines.put(group, versions);
+            VersionOrder.ofHosted(group, List.copyOf(versions.keySet()))
+                    .forEach(LoggerFactory.getLogger(MachineCatalog.class)::warn);
         });
         // On the caller's thread, whose class loader sees the providers of the program.
         this.services = withServices ? loadServices() : () -> new ServiceCatalog(List.of());
@@ -249,7 +253,8 @@ public final class MachineCatalog {
                             + "', for which this member has no state machine; every member must host it"
                             + (machines.isEmpty() ? "" : ". It has machines for " + machines.keySet()),
                     "a program that calls Concordat.node(directory).host(\"" + group + "\", …)"
-                            + "; for `concordat recover` or `inspect`, --classpath JARS --machine " + group + "=CLASS");
+                            + "; for `concordat recover` or `inspect`, --classpath JARS --machine " + group + "=CLASS"
+                            + "; to recover a machine with a durable store, ClusterRecovery.host in Java");
         }
         return versions;
     }

@@ -1,4 +1,4 @@
-package io.concordat.cli.backup;
+package io.concordat.cli.internal;
 
 import io.concordat.cli.Output;
 import java.util.ArrayList;
@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** Prints the warnings of a command at once, and keeps them for its result. */
-final class Warnings implements Consumer<String> {
+public final class Warnings implements Consumer<String> {
     private final List<String> all = new ArrayList<>();
 
     @Override
@@ -16,7 +16,7 @@ final class Warnings implements Consumer<String> {
         all.add(warning);
     }
 
-    void addTo(Map<String, Object> result) {
+    public void addTo(Map<String, Object> result) {
         if (!all.isEmpty()) {
             result.put("warnings", List.copyOf(all));
         }
