@@ -9,6 +9,7 @@ import io.concordat.api.Node;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.io.InputStream;
@@ -103,6 +104,23 @@ class DamagedSavedStateTest {
         Files.delete(checkpoint);
 
         assertThatThrownBy(() -> appendInStore("b")).hasMessageContaining("start the previous code");
+        assertThat(appendInStore("a")).isEqualTo("a");
+    }
+
+    @Test
+    void anOlderDamagedCheckpointCostsNoDataEither() throws Exception {
+        appendInStore("a");
+        for (Path checkpoint : Volume.list(storeHome.resolve("checkpoints"))) {
+            if (checkpoint.toString().endsWith("-0")) {
+                damage(checkpoint, "MANIFEST-.*");
+            } else {
+                DurableFiles.deleteTree(checkpoint);
+            }
+        }
+
+        assertThatThrownBy(() -> appendInStore("a")).hasMessageContaining("move the whole store aside");
+        storeHome = Files.createDirectory(storeHome.resolve("empty"));
+
         assertThat(appendInStore("a")).isEqualTo("a");
     }
 

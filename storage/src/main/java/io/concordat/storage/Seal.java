@@ -74,8 +74,7 @@ final class Seal {
                     Advice.with(
                             directory.resolve(mismatch.file()) + " at offset " + mismatch.offset() + ": "
                                     + mismatch.what(),
-                            "Check the disk. If the other nodes have a quorum,"
-                                    + " move data/ away: the node recovers from them." + localCure(mismatch.file())));
+                            "Check the disk. " + Advice.FETCH_AGAIN + localCure(mismatch.file())));
         }
     }
 

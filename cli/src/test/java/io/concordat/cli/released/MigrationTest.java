@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.config.Limits;
 import io.concordat.error.StartRefused;
+import io.concordat.error.internal.Advice;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.OfflineVerify;
 import java.nio.file.Files;
@@ -68,7 +69,8 @@ class MigrationTest {
             sample.stop();
 
             Files.copy(directory.resolve("node-2/origin"), lost.resolve("origin"));
-            assertThatThrownBy(() -> sample.start(lost)).hasMessageContaining("Empty that directory again");
+            assertThatThrownBy(() -> sample.start(lost))
+                    .hasMessageContaining("was started empty. " + Advice.FETCH_AGAIN);
             Files.writeString(lost.resolve("origin"), "concordat-origin 1\n00");
             assertThatThrownBy(() -> sample.start(lost)).hasMessageContaining("Copy it from another node");
         }

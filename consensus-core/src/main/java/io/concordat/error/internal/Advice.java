@@ -15,6 +15,10 @@ import java.util.stream.Collectors;
  * <p>A message that is the result of a command is part of the replicated state, and cannot get advice afterwards.
  */
 public final class Advice {
+    /** The one advice to give up a member's data. It deletes nothing, because that data may be the only copy. */
+    public static final String FETCH_AGAIN = "Only if the other members have a quorum without this one, move its data/"
+            + " and its durable stores aside, and keep them until it has fetched the state again.";
+
     private static final Pattern IN_MESSAGE = Pattern.compile(" \\[next: ([^\\]\\n]+)]");
 
     /** No one advice fits all errors with these codes. */

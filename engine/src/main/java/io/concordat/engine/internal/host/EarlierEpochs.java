@@ -27,6 +27,7 @@ import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.engine.internal.snapshot.SnapshotWriter;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.error.internal.Advice;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.ProtocolStart.TermRun;
 import io.concordat.protocol.SnapshotMark;
@@ -173,8 +174,8 @@ record EarlierEpochs(
             if (!ReplaySettings.accepts(host.settings(), group, index)) {
                 throw new StorageException(
                         ErrorCode.WRONG_VERSION,
-                        ReplaySettings.refusal(group, index, failures.undecodableCommands())
-                                + ". If the other members serve, you can also empty this node's data directory");
+                        ReplaySettings.refusal(group, index, failures.undecodableCommands()) + ". "
+                                + Advice.FETCH_AGAIN);
             }
             LOG.warn("group {}: {} accepts new results up to index {}", group, ReplaySettings.ACCEPT, index);
             confirmed.forget(history.group());

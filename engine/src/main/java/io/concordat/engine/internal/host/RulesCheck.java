@@ -15,6 +15,7 @@ import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
@@ -45,7 +46,8 @@ final class RulesCheck {
                     + " both versions of the machine and run `concordat upgrade`; a group of one upgrades at its start."
                     + " Or stop the clients, run `concordat snapshot save --all`, stop the nodes, change the values"
                     + " and start them again."
-                    + " If the others already run with the new values, empty this node's data directory instead";
+                    + " If the others already run with the new values, this node needs their state. "
+                    + Advice.FETCH_AGAIN;
 
     private final OpenedLog log;
     private final @Nullable SnapshotMark restored;
@@ -83,8 +85,7 @@ final class RulesCheck {
         if (executed < since) {
             throw refused("entries up to " + since
                     + " were executed under different settings, and the snapshot at index " + since
-                    + " is damaged. Empty this node's data directory, and the node fetches the state from"
-                    + " the other nodes");
+                    + " is damaged. " + Advice.FETCH_AGAIN + " Otherwise restore a backup");
         }
         if (before.equals(rules)) {
             return false;
@@ -128,7 +129,7 @@ final class RulesCheck {
             throw refused("this node stopped before it had saved the state of its first change, and must"
                     + " execute epoch 0 again ("
                     + before.changeTo(rules)
-                    + "). Start it once with the old values, or empty its data directory");
+                    + "). Start it once with the old values. " + Advice.FETCH_AGAIN);
         }
     }
 

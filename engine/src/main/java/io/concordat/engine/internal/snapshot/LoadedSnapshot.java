@@ -17,6 +17,7 @@ import io.concordat.engine.internal.legacy.BucketSummary;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
@@ -235,8 +236,8 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
                 throw StorageException.failed(
                         "the log begins after " + log.boundary().index()
                                 + ", and no intact snapshot covers the earlier entries (" + reason
-                                + "). Correct that cause. Or, if a majority has the data, wipe this node so that it"
-                                + " fetches the state from its peers",
+                                + "). Correct that cause if you can. " + Advice.FETCH_AGAIN
+                                + " Otherwise restore a backup",
                         null);
             }
             if (loaded == null) {

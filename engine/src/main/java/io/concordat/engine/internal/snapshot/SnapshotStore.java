@@ -101,10 +101,7 @@ public final class SnapshotStore {
         }
         Stream.concat(store.published.values().stream(), Stream.ofNullable(store.saved()))
                 .forEach(each -> store.checkpointOf(each).ifPresent(checkpoints::trust));
-        Optional.ofNullable(store.saved())
-                .filter(saved -> store.countFrom(saved.index()) == 0)
-                .flatMap(store::checkpointOf)
-                .ifPresent(checkpoints::savedAtStop);
+
         return store;
     }
 

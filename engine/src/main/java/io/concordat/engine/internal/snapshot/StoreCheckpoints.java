@@ -56,7 +56,6 @@ public final class StoreCheckpoints implements StoreKeeper {
     /** Kept, because its snapshot may not have begun yet. */
     private volatile String lastSaved = "";
 
-    private volatile String savedAtStop = "";
     private volatile boolean stopped;
 
     public StoreCheckpoints(Bytes cluster, int group, int node) {
@@ -98,7 +97,8 @@ public final class StoreCheckpoints implements StoreKeeper {
             if (known == null) {
                 throw new StorageException(
                         ErrorCode.USAGE,
-                        "the group keeps data in a durable store, but this state machine has no store");
+                        "the group keeps data in a durable store, but this state machine has no store"
+                                + ". Host a machine that has the member's store; to recover, pass it to ClusterRecovery.host");
             }
             adopt(known);
         }
@@ -131,8 +131,8 @@ public final class StoreCheckpoints implements StoreKeeper {
         if (names.isEmpty() && summary(found).bytes() > 0) {
             throw new StorageException(
                     ErrorCode.USAGE,
-                    "the durable store holds data but no checkpoint. Begin with an empty one, and fill it by commands."
-                            + " The store was not changed");
+                    "the durable store holds data but no checkpoint. Move it aside, begin with an empty one, and fill"
+                            + " that by commands. The store was not changed");
         }
         return names;
     }
@@ -186,7 +186,7 @@ public final class StoreCheckpoints implements StoreKeeper {
         try {
             run("revert", () -> opened.revert(name));
         } catch (StorageException e) {
-            throw name.equals(savedAtStop) ? StorageException.failed(e.getMessage() + ". " + cureFor(name), e) : e;
+            throw new StorageException(e.code(), e.getMessage() + ". " + cureFor(name), e);
         }
         if (!holds(opened, state)) {
             throw StorageException.failed(
@@ -197,17 +197,13 @@ public final class StoreCheckpoints implements StoreKeeper {
         working = opened;
     }
 
-    /** Only the state of the last orderly stop needs this checkpoint. */
-    void savedAtStop(String name) {
-        savedAtStop = name;
-    }
-
+    /** This member may be the only one, and its log or another checkpoint usually still gives the state. */
     private String cureFor(String damaged) {
-        return damaged.equals(savedAtStop)
-                ? "This checkpoint holds only the state of the last stop. Check the disk. If it is damaged, delete"
-                        + " it from the store (in a RocksDbStore, the directory checkpoints/" + damaged
-                        + "), and start the code that ran before that stop: it rebuilds the state from the log"
-                : "Empty the store and the data directory of this node, so that it fetches the state from its peers";
+        String moved = damaged.equals(origin)
+                ? "the whole store aside"
+                : "it out of the store (in a RocksDbStore, the directory checkpoints/" + damaged + ")";
+        return "Check the disk. If the checkpoint is damaged, move " + moved + ", and start the code that ran before"
+                + " the last stop. The node then rebuilds the state from its log, or refuses to start if it cannot";
     }
 
     private static boolean holds(DurableStore opened, @Nullable Summary state) throws IOException {

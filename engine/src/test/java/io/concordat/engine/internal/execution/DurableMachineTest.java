@@ -181,7 +181,7 @@ class DurableMachineTest {
     void aCheckpointWithOtherContentIsNamed() throws IOException {
         Manifest manifest = snapshot();
         store.saved.put(store.saved.lastKey(), Bytes.utf8("other"));
-        assertThatThrownBy(() -> restart(manifest)).hasMessageContaining("Empty the store and the data directory");
+        assertThatThrownBy(() -> restart(manifest)).hasMessageContaining("move it out of the store");
     }
 
     @Test

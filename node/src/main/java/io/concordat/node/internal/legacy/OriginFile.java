@@ -8,6 +8,7 @@ import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.legacy.FormatOneLog;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.storage.DataDirectory;
@@ -65,8 +66,7 @@ public final class OriginFile {
             }
             if (stored != null && Files.exists(file)) {
                 read(); // a foreign file is no reason to empty a directory
-                throw refused("was missing when " + directory.path()
-                        + " was started empty. Empty that directory again: the other nodes fill it");
+                throw refused("was missing when " + directory.path() + " was started empty. " + Advice.FETCH_AGAIN);
             }
         }
         if (Files.exists(file)) {

@@ -185,8 +185,7 @@ public final class StoreDirectory implements KeyedStore, Closeable {
         Path seal = saved.resolve(SEAL);
         // The example that programs copied up to release 0.6 writes no seal.
         if (Files.exists(seal) && !Bytes.wrap(Files.readAllBytes(seal)).equals(seal(saved))) {
-            throw new IOException("the manifest in " + saved + " is damaged. Empty the store and the data directory of"
-                    + " this node, so that it fetches the state from its peers");
+            throw new IOException("the manifest in " + saved + " is damaged");
         }
         return saved;
     }
