@@ -24,6 +24,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
+import io.concordat.files.FileErrors;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.code.MachineCatalog;
@@ -176,6 +177,7 @@ public final class ClusterRecovery {
      * @throws IOException also if the directory is damaged or in use, or an index of {@link #until} is out of reach
      */
     public RestoredCluster run() throws IOException {
+        FileErrors.requireAccess(home.resolve(NodeFile.DATA));
         NodeFile own = NodeFile.read(home);
         HomeSwap swap = new HomeSwap(home, beforeStep);
         try (StoppedDirectory data = new StoppedDirectory(home.resolve(NodeFile.DATA))) {

@@ -12,6 +12,7 @@ import io.concordat.node.internal.forming.Forming;
 import io.concordat.node.internal.forming.MemberStart;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.runtime.internal.NameCache;
+import io.concordat.runtime.internal.Owner;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -116,6 +117,7 @@ public final class NodeMain {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, pid, stopped), "stop"));
         try {
             Files.writeString(pid, ProcessHandle.current().pid() + "\n");
+            Owner.inherit(pid);
         } catch (IOException e) {
             // The configuration may be read-only.
             LoggerFactory.getLogger(NodeMain.class)
@@ -203,6 +205,7 @@ public final class NodeMain {
                 if (Files.size(log) > mostBytes) {
                     Path old = log.resolveSibling(log.getFileName() + ".1");
                     Files.copy(log, old, StandardCopyOption.REPLACE_EXISTING);
+                    Owner.inherit(old);
                     FileChannel.open(log, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)
                             .close();
                 }

@@ -12,6 +12,7 @@ import io.concordat.node.internal.directory.NodeHomes;
 import io.concordat.node.internal.process.CompilerOptions;
 import io.concordat.node.internal.process.DirectoryHolder;
 import io.concordat.node.internal.process.HugePages;
+import io.concordat.runtime.internal.Owner;
 import io.concordat.storage.Volume;
 import java.io.File;
 import java.io.IOException;
@@ -210,7 +211,9 @@ public final class NodeProcesses {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         NodeMemory.environment().forEach(builder.environment()::putIfAbsent);
         launching.prepare(node, builder);
-        return new Starting(node, builder.start(), log, from);
+        Process process = builder.start();
+        Owner.inherit(log);
+        return new Starting(node, process, log, from);
     }
 
     /** Returns false if another command has started the node meanwhile, and that process has got the directory. */

@@ -2,6 +2,7 @@ package io.concordat.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
@@ -22,12 +23,15 @@ import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -301,6 +305,42 @@ class ClusterRecoveryTest {
         }
         Path unused = TicketCluster.init(home.resolve("unused"), "raft", 3).home(1);
         assertThatThrownBy(() -> recovery(unused).run()).hasMessageContaining("holds no log");
+    }
+
+    @Test
+    void whatRootWritesInAnotherUsersDirectoryBelongsToThatUser() throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to change owners");
+        int service = 54_321;
+        Path directory = Files.createDirectory(home.resolve("c"));
+        Path foreign =
+                Files.createFile(Files.createDirectory(home.resolve("foreign")).resolve("file"));
+        Files.setAttribute(directory, "unix:uid", service);
+        TicketCluster cluster = stoppedWithSevenOrders();
+        assertThat(owners(directory)).as("after init and a run").containsExactly(service);
+
+        recovery(cluster.home(1)).run();
+        assertThat(owners(directory)).as("after a recovery").containsExactly(service);
+
+        try (cluster;
+                ConcordatAdmin admin = cluster.startAll().admin()) {
+            admin.renew();
+            Files.createSymbolicLink(cluster.home(1).resolve("data/link"), foreign.getParent());
+        }
+        assertThat(owners(directory)).as("after a change").containsExactly(service);
+        assertThat(owners(foreign.getParent())).as("behind a link").containsExactly(0);
+
+        Files.setAttribute(home, "unix:uid", service);
+        assertThat(owners(TicketCluster.init(home.resolve("own"), "raft", 1).directory))
+                .as("a new cluster of root")
+                .containsExactly(0);
+    }
+
+    private static Set<Object> owners(Path directory) throws IOException {
+        Set<Object> owners = new HashSet<>();
+        for (Path file : Volume.walk(directory)) {
+            owners.add(Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS));
+        }
+        return owners;
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 
 /** Describes failed file operations. The message of the JDK is often the path alone. */
 public final class FileErrors {
@@ -46,6 +47,23 @@ public final class FileErrors {
                     + ", and this process runs as user " + user + ")";
         } catch (IOException | UnsupportedOperationException e) {
             return "";
+        }
+    }
+
+    /**
+     * Throws {@link ConfigRefused} if this user may not look at {@code path}. {@link Files#exists} and its relatives
+     * would report such a path as missing.
+     */
+    public static void requireAccess(Path path) {
+        try {
+            // The dot needs the permission to enter the directory itself.
+            Files.readAttributes(path.resolve("."), BasicFileAttributes.class);
+        } catch (AccessDeniedException e) {
+            throw ConfigRefused.usage(
+                    path + ": permission denied" + ownership(path.toAbsolutePath()),
+                    "the same command as that owner, or with sudo");
+        } catch (IOException other) {
+            // The caller knows what should be there.
         }
     }
 

@@ -1,6 +1,7 @@
 package io.concordat.files;
 
 import io.concordat.files.PathTarget.Kind;
+import io.concordat.runtime.internal.Owner;
 import io.concordat.runtime.internal.PortableFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -105,6 +106,7 @@ public final class OutputDirectory implements Closeable {
             // A name such as new/. exists as soon as its parent does.
             if (!Files.isDirectory(target.path())) {
                 created.add(0, Files.createDirectory(target.path()));
+                Owner.inheritWithinCluster(target.path());
                 target.syncName();
             }
         } else if (target.kind() != Kind.DIRECTORY) {
@@ -183,7 +185,11 @@ public final class OutputDirectory implements Closeable {
         try {
             try (FileChannel held = claim) {
                 if (held != null && !kept) {
-                    removeNew(name, DEPTH);
+                    for (Path entry : newEntries(name, DEPTH)) {
+                        removeTree(entry);
+                    }
+                } else if (held != null && Owner.of(name).isAnotherUser()) {
+                    newEntries(name, DEPTH).forEach(Owner.of(name)::giveTree);
                 }
                 if (held != null) {
                     PortableFiles.deleteIfExists(name.resolve(CLAIM));
@@ -203,14 +209,16 @@ public final class OutputDirectory implements Closeable {
         }
     }
 
-    private void removeNew(Path directory, int depth) throws IOException {
+    private List<Path> newEntries(Path directory, int depth) throws IOException {
+        List<Path> added = new ArrayList<>();
         for (Path entry : list(directory)) {
             if (!found.contains(entry)) {
-                removeTree(entry);
+                added.add(entry);
             } else if (depth > 1 && mayBeFilled(entry)) {
-                removeNew(entry, depth - 1);
+                added.addAll(newEntries(entry, depth - 1));
             }
         }
+        return added;
     }
 
     private static void removeTree(Path top) throws IOException {

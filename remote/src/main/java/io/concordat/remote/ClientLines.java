@@ -9,6 +9,7 @@ import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.remote.internal.forming.LineKind;
 import io.concordat.remote.internal.forming.SignedLine;
+import io.concordat.runtime.internal.Owner;
 import io.concordat.runtime.internal.PartialFile;
 import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
@@ -67,7 +68,9 @@ public final class ClientLines {
         }
         Path file = directory.resolve(admin ? ClientFile.ADMIN : ClientFile.NAME);
         if (Files.notExists(file)) {
-            Files.createDirectories(directory);
+            if (!Files.isDirectory(directory)) {
+                Owner.inheritWithinCluster(Files.createDirectories(directory));
+            }
             try (PartialFile next = PartialFile.of(file)) {
                 next.write(
                         PartialFile.Content.of(new ClientFile(Ed25519Key.generate(new SecureRandom()), admin).write()),

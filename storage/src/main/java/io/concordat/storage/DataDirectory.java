@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
+import io.concordat.runtime.internal.Owner;
 import io.concordat.storage.internal.legacy.FormatOneSlots;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ public final class DataDirectory implements AutoCloseable {
      * @throws StorageException STORAGE_FAILED when there is something already
      */
     public static void create(Path path, Bytes cluster, int node) throws IOException {
-        DurableFiles.createDirectories(path);
+        createIfMissing(path);
         if (!isEmpty(path)) {
             throw new StorageException(ErrorCode.STORAGE_FAILED, path + " is not empty");
         }
@@ -95,7 +96,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Locks a directory that is not created yet, as {@link #open} does. */
     public static AutoCloseable reserve(Path path) throws IOException {
-        DurableFiles.createDirectories(path);
+        createIfMissing(path);
         return DirectoryLock.take(path);
     }
 
@@ -114,7 +115,7 @@ public final class DataDirectory implements AutoCloseable {
      *     STORAGE_FAILED naming the damaged file
      */
     public static DataDirectory open(Path path, Bytes cluster, int node) throws IOException {
-        DurableFiles.createDirectories(path);
+        createIfMissing(path);
         DirectoryLock lock = DirectoryLock.take(path);
         try {
             Identity identity = identity(path, cluster, node);
@@ -130,7 +131,7 @@ public final class DataDirectory implements AutoCloseable {
             }
             return directory;
         } catch (IOException | RuntimeException | Error e) {
-            lock.close();
+            release(path, lock);
             throw e;
         }
     }
@@ -158,7 +159,7 @@ public final class DataDirectory implements AutoCloseable {
                     ErrorCode.WRONG_IDENTITY,
                     Advice.with(
                             path + " was prepared for a founding, but node " + node + " is founded without it",
-                            "Check which volume is mounted there. Empty it to let the node recover from its peers."));
+                            "Check which volume is mounted there. " + Advice.FETCH_AGAIN));
         }
         if (!found.cluster().equals(cluster)) {
             throw new StorageException(
@@ -175,6 +176,13 @@ public final class DataDirectory implements AutoCloseable {
                             "Check which volume is mounted there, and the node's node.toml."));
         }
         return found;
+    }
+
+    private static void createIfMissing(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            DurableFiles.createDirectories(path);
+            Owner.inherit(path);
+        }
     }
 
     private static boolean isEmpty(Path path) throws IOException {
@@ -267,7 +275,14 @@ public final class DataDirectory implements AutoCloseable {
     /** Unlocks the directory; {@link RocksDisk#close()} does it for a disk. */
     @Override
     public void close() throws IOException {
-        lock.close();
+        release(path, lock);
+    }
+
+    private static void release(Path path, DirectoryLock lock) throws IOException {
+        try (lock) {
+            Owner.inheritAllIn(path);
+            FOLDERS.forEach(folder -> Owner.inheritAllIn(path.resolve(folder)));
+        }
     }
 
     /**

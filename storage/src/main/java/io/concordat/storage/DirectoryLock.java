@@ -2,6 +2,8 @@ package io.concordat.storage;
 
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
+import io.concordat.runtime.internal.Owner;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -122,9 +124,11 @@ final class DirectoryLock implements AutoCloseable {
                 locked = tryLock(channel, !sign);
             }
             if (!locked) {
-                throw inUse(directory, pid(channel));
+                // Readers share the lock and write nothing, so the file has the id of a node that has ended.
+                throw sign && tryLock(channel, true) ? beingRead(directory) : inUse(directory, pid(channel));
             }
             if (sign) {
+                Owner.inherit(file);
                 channel.truncate(0);
                 String pid = ProcessHandle.current().pid() + "\n";
                 channel.write(ByteBuffer.wrap(pid.getBytes(StandardCharsets.US_ASCII)), 0);
@@ -150,6 +154,14 @@ final class DirectoryLock implements AutoCloseable {
 
     private static String pid(FileChannel channel) throws IOException {
         return new String(DurableFiles.read(channel, 0, PID_BYTES), StandardCharsets.US_ASCII).strip();
+    }
+
+    private static StorageException beingRead(Path directory) {
+        return new StorageException(
+                ErrorCode.DIRECTORY_IN_USE,
+                Advice.with(
+                        directory + " is in use: `concordat inspect`, `verify` or a recovery's preview reads it",
+                        "Wait for that command or end it. If it prints into a pager, close the pager."));
     }
 
     private static StorageException inUse(Path directory, String pid) {

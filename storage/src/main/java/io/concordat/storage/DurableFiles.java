@@ -2,6 +2,7 @@ package io.concordat.storage;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.runtime.internal.Owner;
 import io.concordat.runtime.internal.PartialFile;
 import io.concordat.runtime.internal.PartialFile.Access;
 import io.concordat.runtime.internal.PartialFile.Content;
@@ -114,6 +115,7 @@ public final class DurableFiles {
             createDirectories(parentOf(directory));
         }
         Files.createDirectories(directory, PortableFiles.mode(directory, "rwx------"));
+        Owner.inheritWithinCluster(directory);
         sync(parentOf(directory));
     }
 

@@ -18,6 +18,7 @@ import io.concordat.node.Json;
 import io.concordat.node.NodeProcesses;
 import io.concordat.node.internal.directory.EpochFiles;
 import io.concordat.node.internal.founding.FounderDirectory;
+import io.concordat.runtime.internal.Owner;
 import io.concordat.runtime.internal.SavedText;
 import java.io.File;
 import java.io.IOException;
@@ -156,7 +157,7 @@ public final class JoinCommand extends ResultCommand {
             boolean started = !processes.startAll(timeout).isEmpty();
             long pid = processes.process(node).map(ProcessHandle::pid).orElse(0L);
             if (started) {
-                Files.writeString(directory.resolve(STARTED), pid + "\n");
+                Owner.inherit(Files.writeString(directory.resolve(STARTED), pid + "\n"));
             }
             return pid;
         } catch (TimeoutException e) {

@@ -8,6 +8,7 @@ import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
 import io.concordat.files.FileErrors;
 import io.concordat.net.SecretFile;
+import io.concordat.runtime.internal.Owner;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,9 +100,11 @@ record SessionFile(Path file, @Nullable Bytes nonce, Duration expiry) {
         List<String> causes = new ArrayList<>();
         for (Path sessions : places(file)) {
             try {
-                Files.createDirectories(sessions);
+                Owner.inheritWithinCluster(Files.createDirectories(sessions));
                 deleteExpired(sessions);
-                SecretFile.create(sessions.resolve(opened.id().toHex()), text);
+                Path stored = sessions.resolve(opened.id().toHex());
+                SecretFile.create(stored, text);
+                Owner.inherit(stored);
                 return;
             } catch (IOException e) {
                 causes.add(FileErrors.describe(e));

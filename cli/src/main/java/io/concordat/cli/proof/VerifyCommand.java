@@ -13,10 +13,12 @@ import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.log.LogAudit;
 import io.concordat.engine.internal.log.LogAudit.AuditTerms;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import io.concordat.files.BackupFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
+import io.concordat.files.FileErrors;
 import io.concordat.files.InputFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.Json;
@@ -98,6 +100,7 @@ public final class VerifyCommand extends ResultCommand {
                 return backup ? backup(file) : proofs(file);
             }
         }
+        FileErrors.requireAccess(home.resolve(NodeFile.DATA));
         LocalCluster alone = known == null ? SingleMemberFile.read(home) : null;
         ClusterFile cluster = alone == null
                 ? ClusterFile.read(known == null ? home.resolve(ClusterFile.NAME) : known)
@@ -262,6 +265,6 @@ public final class VerifyCommand extends ResultCommand {
                         ErrorCode.VERIFICATION_FAILED,
                         first.file() + " offset " + first.offset() + record + ": " + first.message(),
                         "the bytes that were written")
-                .next("Keep a copy. A node with an empty data/ recovers from the others, if they have a quorum.");
+                .next(Advice.FETCH_AGAIN);
     }
 }

@@ -64,6 +64,7 @@ public final class PartialFile implements Closeable {
     public void write(Content content, Access access) throws IOException {
         try (FileChannel channel = open(access)) {
             unpublished = true;
+            Owner.inherit(partial);
             content.writeTo(Channels.newOutputStream(channel));
             PortableFiles.sync(channel, file);
         }

@@ -9,6 +9,7 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.RestoredCluster;
+import io.concordat.runtime.internal.Owner;
 import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
@@ -38,11 +39,15 @@ public final class HomeSwap {
 
     private final Path home;
     private final Runnable beforeStep;
+    private final Owner owner;
 
     /** {@code beforeStep} runs before each change of a name. */
     public HomeSwap(Path home, Runnable beforeStep) {
         this.home = home;
         this.beforeStep = beforeStep;
+        // Root may own the configuration or the top of a volume, but the node itself has created its log.
+        Path data = home.resolve(NodeFile.DATA);
+        this.owner = Owner.of(data.resolve("log"), data, home);
     }
 
     public static boolean interrupted(Path home) {
@@ -88,6 +93,7 @@ public final class HomeSwap {
         StringBuilder text = new StringBuilder(TITLE + "\n" + oldCluster.toHex() + "\n" + result.floor() + "\n");
         result.indexes().forEach((group, index) -> text.append(index + " " + group + "\n"));
         DurableFiles.write(fresh.resolve(RECORD), text.toString());
+        owner.giveTree(fresh);
         DurableFiles.syncTree(fresh);
         rename(WRITING, WHOLE);
     }
@@ -144,7 +150,7 @@ public final class HomeSwap {
 
     /** The result is a whole directory of the old member. */
     private void keepOld(Path kept) throws IOException {
-        DurableFiles.createDirectories(kept);
+        createDirectory(kept);
         DurableFiles.replace(kept.resolve(NodeFile.NAME), Files.readString(home.resolve(NodeFile.NAME)));
         move(home.resolve(ClusterFile.NAME), kept);
         for (String identity : List.of(ClientFile.ADMIN, ClientFile.NAME)) {
@@ -159,6 +165,13 @@ public final class HomeSwap {
         }
     }
 
+    private void createDirectory(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            DurableFiles.createDirectories(directory);
+            owner.give(directory);
+        }
+    }
+
     private void rename(String from, String to) throws IOException {
         beforeStep.run();
         PortableFiles.rename(home.resolve(from), home.resolve(to));
@@ -169,7 +182,7 @@ public final class HomeSwap {
     private void move(Path entry, Path directory) throws IOException {
         Path target = directory.resolve(String.valueOf(entry.getFileName()));
         if (Files.isDirectory(entry)) {
-            DurableFiles.createDirectories(target);
+            createDirectory(target);
             for (Path inner : Volume.list(entry)) {
                 move(inner, target);
             }

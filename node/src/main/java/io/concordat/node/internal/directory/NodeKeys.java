@@ -63,7 +63,9 @@ public final class NodeKeys {
             }
         } catch (IOException e) {
             throw new ConfigRefused(
-                    ErrorCode.WRONG_IDENTITY, "no key: " + FileErrors.describe(e), "a PEM file of mode 0600 or 0440");
+                    ErrorCode.WRONG_IDENTITY,
+                    "no key: " + FileErrors.describe(e) + FileErrors.ownership(e),
+                    "a PEM file of mode 0600 or 0440 that this user may read");
         }
         return all;
     }

@@ -14,6 +14,7 @@ import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.remote.internal.forming.FormingAnswer;
+import io.concordat.runtime.internal.Owner;
 import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
@@ -158,6 +159,7 @@ final class FormingDirectory implements AutoCloseable {
     void store(FormingAnswer.Formed cluster, int node, Settings own) throws IOException {
         if (cluster.history().roster().voter(node).isEmpty()) {
             DurableFiles.sync(Files.write(home.resolve(JOINING), new byte[0]));
+            Owner.inherit(home.resolve(JOINING));
         }
         NewMember member = new NewMember(node, key, new ClientFile(programKey(), false), own);
         NewHome.of(home, cluster.first(), member).epochs(cluster.history()).write();

@@ -21,6 +21,7 @@ import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.Invitations;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.runtime.internal.Owner;
 import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
@@ -117,6 +118,7 @@ public final class JoinAttempt {
         }
         DurableFiles.createDirectories(directory);
         Files.writeString(mark, whose);
+        Owner.inherit(mark);
         DurableFiles.sync(mark);
         DurableFiles.sync(directory);
         return false;
@@ -149,6 +151,7 @@ public final class JoinAttempt {
         }
         if (isMissing(client)) {
             SecretFile.create(client, new ClientFile(Ed25519Key.generate(random), false).write());
+            Owner.inherit(client);
         }
         DurableFiles.sync(directory);
         return new NewMember(node, Ed25519Key.read(key), ClientFile.read(client), own);

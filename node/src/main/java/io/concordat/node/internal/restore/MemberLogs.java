@@ -15,6 +15,7 @@ import io.concordat.engine.internal.restore.LogSurvey;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.files.FileErrors;
 import io.concordat.files.NodeFile;
 import io.concordat.node.internal.directory.EpochFiles;
 import io.concordat.node.internal.directory.HomeSwap;
@@ -104,6 +105,7 @@ public final class MemberLogs {
     }
 
     static void requireMember(Path home) {
+        FileErrors.requireAccess(home.resolve(NodeFile.DATA));
         HomeSwap.requireFinished(home);
         if (!Files.isDirectory(home.resolve(NodeFile.DATA))) {
             throw ConfigRefused.usage(

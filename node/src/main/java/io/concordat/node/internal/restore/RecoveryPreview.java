@@ -24,6 +24,8 @@ public final class RecoveryPreview {
         if (!until.isEmpty()) {
             lines.add("Other groups keep their later commands. The present keys, revocations,"
                     + " settings and versions stay, and fences do not repeat.");
+            lines.add("Timers that fired after the chosen index fire again. Counters go back, so their values repeat,"
+                    + " unless your state machine raises them in restored().");
             lines.add("If the cluster has run on without this member, the commands of all groups since then are lost."
                     + " So are revocations and other changes, unless you copy the newest file `epochs` here first.");
         }

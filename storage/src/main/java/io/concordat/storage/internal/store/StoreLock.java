@@ -1,5 +1,6 @@
 package io.concordat.storage.internal.store;
 
+import io.concordat.runtime.internal.Owner;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -60,6 +61,7 @@ final class StoreLock implements Closeable {
     @Override
     public void close() throws IOException {
         if (channel.isOpen()) {
+            Owner.inheritAllIn(directory);
             channel.close();
             OPEN.remove(directory);
         }

@@ -1,0 +1,113 @@
+package io.concordat.runtime.internal;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The user in whose directory root works. Operators use sudo, because only the user of the service may open a member's
+ * directory. What root creates there must pass to that user, or the service could not use it afterwards.
+ *
+ * <p>Only files of root change their owner, and never the target of a link. Nothing here fails: where the file system
+ * or a container forbids the change, the file stays with root. For other users than root, all methods do nothing.
+ */
+public final class Owner {
+    private static final int ROOT = 0;
+    private static final boolean RUNS_AS_ROOT = "root".equals(System.getProperty("user.name"));
+    private static final Owner NONE = new Owner(ROOT, ROOT);
+    private static final String USER = "unix:uid";
+    private static final String GROUP = "unix:gid";
+
+    private final int user;
+    private final int group;
+
+    private Owner(int user, int group) {
+        this.user = user;
+        this.group = group;
+    }
+
+    /** The owner of the first of {@code paths} that exists and does not belong to root. */
+    public static Owner of(Path... paths) {
+        return RUNS_AS_ROOT
+                ? Stream.of(paths)
+                        .map(Owner::read)
+                        .filter(Owner::isAnotherUser)
+                        .findFirst()
+                        .orElse(NONE)
+                : NONE;
+    }
+
+    private static Owner read(Path path) {
+        try {
+            return new Owner((int) Files.getAttribute(path, USER), (int) Files.getAttribute(path, GROUP));
+        } catch (IOException | UnsupportedOperationException missingOrNotUnix) {
+            return NONE;
+        }
+    }
+
+    /** Gives {@code created} to the owner of its directory, which is that of a member or a client. */
+    public static void inherit(Path created) {
+        of(created.toAbsolutePath().resolveSibling("")).give(created);
+    }
+
+    /**
+     * As {@link #inherit}, for a directory that may be anywhere. Unless it is below a {@code cluster.toml}, it stays
+     * with root: a cluster that root creates in somebody's home must not show its keys to that user.
+     */
+    public static void inheritWithinCluster(Path created) {
+        if (RUNS_AS_ROOT
+                && Stream.iterate(created.toAbsolutePath().normalize(), Objects::nonNull, Path::getParent)
+                        .anyMatch(above -> Files.exists(above.resolve("cluster.toml")))) {
+            inherit(created);
+        }
+    }
+
+    /** Gives the content of {@code directory} to its owner. This also covers the files that RocksDB has created. */
+    public static void inheritAllIn(Path directory) {
+        of(directory).giveContent(directory);
+    }
+
+    /** Whether this process runs as root, and the owner is somebody else. */
+    public boolean isAnotherUser() {
+        return user != ROOT;
+    }
+
+    /** It does not open the file, so the locks of this process stay. */
+    public void give(Path path) {
+        try {
+            if (isAnotherUser() && (int) Files.getAttribute(path, USER, NOFOLLOW_LINKS) == ROOT) {
+                Files.setAttribute(path, GROUP, group, NOFOLLOW_LINKS);
+                Files.setAttribute(path, USER, user, NOFOLLOW_LINKS);
+            }
+        } catch (IOException goneOrNotPermitted) {
+            // If the owner is denied access later, that error names both users.
+        }
+    }
+
+    public void giveTree(Path top) {
+        if (Files.isDirectory(top, NOFOLLOW_LINKS)) {
+            giveContent(top);
+        }
+        give(top);
+    }
+
+    private void giveContent(Path directory) {
+        if (isAnotherUser()) {
+            try (Stream<Path> entries = Files.list(directory)) {
+                entries.filter(entry -> !staysWithRoot(entry)).forEach(this::giveTree);
+            } catch (IOException | UncheckedIOException goneOrNotPermitted) {
+                // As in give.
+            }
+        }
+    }
+
+    /** Hidden entries belong to the platform, or hold native code that root loads. */
+    private static boolean staysWithRoot(Path entry) {
+        return String.valueOf(entry.getFileName()).startsWith(".") || entry.endsWith("lost+found");
+    }
+}
