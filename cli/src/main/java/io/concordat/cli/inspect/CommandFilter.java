@@ -5,6 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.internal.search.SearchTerm;
 import io.concordat.cli.internal.search.TimeArgument;
+import io.concordat.node.internal.restore.HistoryLog;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -85,6 +86,10 @@ final class CommandFilter {
         }
         wanted = text == null ? null : new SearchTerm(text, ignoreCase);
         caller = client == null ? null : new SearchTerm(client, ignoreCase);
+    }
+
+    void selectFiles(HistoryLog history) {
+        history.select(from, to, since.instant(), before.instant());
     }
 
     boolean admits(Batch batch) {

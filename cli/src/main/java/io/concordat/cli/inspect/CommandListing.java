@@ -11,6 +11,7 @@ import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.restore.LogReplay;
 import io.concordat.engine.internal.restore.LogSurvey;
+import io.concordat.node.internal.restore.HistoryLog;
 import io.concordat.node.internal.restore.MemberLogs;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,8 +27,8 @@ public final class CommandListing {
     private static final int EXCERPT_ROWS = 10;
     private static final int EXCERPT_CHARS = 1_000;
 
-    final StoredLog log;
-    final LogSurvey survey;
+    private final StoredLog log;
+    private final LogSurvey survey;
     private final MemberLogs logs;
     private final GroupDefinition group;
     private final CommandFilter filter;
@@ -35,13 +36,13 @@ public final class CommandListing {
     private final Map<Bytes, String> names = new HashMap<>();
     private long epoch = -1;
 
-    CommandListing(MemberLogs logs, GroupDefinition group, CommandFilter filter, CommandRows rows) throws IOException {
-        this.logs = logs;
-        this.group = group;
+    CommandListing(InspectedGroup of, CommandFilter filter, CommandRows rows) {
+        this.logs = of.logs;
+        this.group = of.definition;
         this.filter = filter;
         this.rows = rows;
-        this.log = logs.require(group);
-        this.survey = logs.survey(log);
+        this.log = of.log;
+        this.survey = of.survey;
     }
 
     /** The first commands from the index {@code from} on, for the preview of a recovery. */
@@ -61,12 +62,15 @@ public final class CommandListing {
                 filter.to = 0;
             }
         });
-        new CommandListing(logs, definition, filter, rows).run(null, progress);
+        new CommandListing(new InspectedGroup(logs, definition), filter, rows).run(null, progress);
         return lines;
     }
 
     /** With a {@code replay}, the rows of the entries that it executes have replies. */
     void run(@Nullable LogReplay replay, ProgressLine progress) throws StorageException {
+        if (log instanceof HistoryLog history) {
+            filter.selectFiles(history);
+        }
         log.each(entry -> {
             progress.at(group.name(), entry.index());
             Batch batch = entry.batch();

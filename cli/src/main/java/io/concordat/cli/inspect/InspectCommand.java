@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** Shows stored data. */
 @Command(
         name = "inspect",
-        description = "Show the commands or the state of a stopped member, without changing a byte.",
+        description = "Show the commands or the state of a stopped member or a history, without changing a byte.",
         subcommands = {InspectLogCommand.class, InspectStateCommand.class},
         footer = {
             "",

@@ -3,8 +3,6 @@ package io.concordat.cli.inspect;
 import io.concordat.change.GroupDefinition;
 import io.concordat.cli.CommandFailed;
 import io.concordat.engine.internal.restore.LogReplay;
-import io.concordat.engine.internal.restore.LogSurvey;
-import io.concordat.node.internal.restore.MemberLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,14 +11,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists the commands in the logs of a stopped member. */
+/** Lists the commands in the logs and the history of a member. */
 @Command(
         name = "log",
-        description = "List the commands in the log of a stopped member, or of a copy: index, the proposer's time,"
-                + " group, the caller's key and name, and the command. A note on stderr gives the range of each log.",
+        description = "List the commands in the log of a stopped member or a copy, or in a member's history: index,"
+                + " the proposer's time, group, the caller's key and name, and the command. Notes on stderr give the"
+                + " range and the gaps.",
         footer = {
             "",
             "Examples:",
+            "  concordat inspect log my/node-1 --history --since 3d --grep alice",
             "  concordat inspect log my/node-1 --client billing --from 800 -o json",
             "  concordat inspect log my/node-1 --replies --classpath bank.jar --machine ledger=bank.Ledger"
         })
@@ -45,43 +45,21 @@ final class InspectLogCommand extends Inspection {
                     home + " is a file, and a backup holds no log",
                     "a member's directory, or `concordat inspect state`");
         }
-        MemberLogs.read(home, rows::note, logs -> {
-            for (GroupDefinition group : groups(logs, rows)) {
-                list(logs, group, rows);
-            }
-            return true;
-        });
+        sources.read(home, rows, this);
     }
 
-    private void list(MemberLogs logs, GroupDefinition group, RowStream rows) throws IOException {
-        CommandRows commands = new CommandRows(
-                group, codecs(logs.configuration(), group, rows), filter, row -> rows.print(row, CommandRows::columns));
-        CommandListing listing = new CommandListing(logs, group, filter, commands);
-        LogSurvey survey = listing.survey;
-        long earliest = survey.states().earliest();
-        LogReplay replay = replies
-                ? new LogReplay(
-                        logs.disk(),
-                        listing.log,
-                        code(logs, group, survey.states(), rows),
-                        Math.max(earliest, filter.from - 1))
+    @Override
+    public void read(InspectedGroup inspected, RowStream rows) throws IOException {
+        GroupDefinition group = inspected.definition;
+        MachineCodecs codecs = codecs(inspected.logs.configuration(), group, rows);
+        CommandRows commands = new CommandRows(group, codecs, filter, row -> rows.print(row, CommandRows::columns));
+        LogReplay replay = replies && !inspected.isEmpty()
+                ? inspected.replay(code(inspected, rows), filter.from - 1, filter.to)
                 : null;
-        listing.run(replay, rows.progress);
-        rows.note("group " + group.name() + ": " + range(survey)
-                + (earliest > 1 ? " States and replies can be replayed from the snapshot at " + earliest + " on." : "")
-                + commands.noMatch());
+        new CommandListing(inspected, filter, commands).run(replay, rows.progress);
+        rows.note("group " + group.name() + ": " + inspected.describeRange() + commands.noMatch());
         if (replay != null) {
             noteIfRewritten(replay, group, rows);
         }
-    }
-
-    private static String range(LogSurvey survey) {
-        if (survey.first() > survey.last()) {
-            return "the log holds no entries.";
-        }
-        return "the log holds the entries " + survey.first() + " to " + survey.last()
-                + (survey.committed() == survey.last()
-                        ? ", all committed."
-                        : ". Those after " + survey.committed() + " may be uncommitted.");
     }
 }

@@ -7,7 +7,6 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.internal.PathArguments;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
-import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.restore.LogReplay;
 import io.concordat.engine.internal.restore.LogSurvey;
 import io.concordat.engine.internal.snapshot.ForeignSnapshot;
@@ -21,13 +20,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows the state in a stopped member or in a backup. */
+/** Shows the state in a stopped member, in a backup, or after a part of a history. */
 @Command(
         name = "state",
         description = "List the maps of a stopped member or a backup with their sizes, or print their entries. Each"
@@ -35,6 +35,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
+            "  concordat inspect state my/node-1 --group main --at 811 --base my.backup",
             "  concordat inspect state my.backup --map counter --prefix orders/",
             "  concordat inspect state my/node-1 --at 811 --key alice --classpath bank.jar --machine ledger=bank.Ledger"
         })
@@ -61,13 +62,8 @@ final class InspectStateCommand extends Inspection {
     @Override
     void inspect(RowStream rows) throws IOException {
         filter.prepare();
-        if (Files.isDirectory(source)) {
-            MemberLogs.read(source, rows::note, logs -> {
-                for (GroupDefinition group : groups(logs, rows)) {
-                    ofMember(logs, group, rows);
-                }
-                return true;
-            });
+        if (Files.isDirectory(source) || sources.readsHistory()) {
+            sources.read(source, rows, this);
             return;
         }
         try (InputFile file = InputFile.open(source)) {
@@ -81,12 +77,29 @@ final class InspectStateCommand extends Inspection {
     }
 
     @Override
-    List<GroupDefinition> groups(Configuration configuration) {
+    public List<GroupDefinition> groups(Configuration configuration) {
         List<GroupDefinition> chosen = super.groups(configuration);
         if (at != null && chosen.size() > 1) {
             throw CommandFailed.usage("--at needs one group, because each has its own indexes", "--group NAME");
         }
         return chosen;
+    }
+
+    /** A removed group must be chosen by its name. Among groups of one name, the index decides. */
+    @Override
+    public List<GroupDefinition> groups(Configuration present, Map<GroupDefinition, MemberLogs> removed) {
+        List<GroupDefinition> chosen = super.groups(present, removed);
+        if (chosen.stream().map(GroupDefinition::name).distinct().count() != 1) {
+            return groups(present);
+        }
+        GroupDefinition found = chosen.get(0);
+        for (GroupDefinition each : chosen) {
+            MemberLogs former = removed.get(each);
+            if (at == null || at > (former == null ? present : former.configuration()).floorOf(each)) {
+                found = each;
+            }
+        }
+        return List.of(found);
     }
 
     private void ofBackup(BackupFile backup, GroupDefinition group, RowStream rows) throws IOException {
@@ -104,17 +117,45 @@ final class InspectStateCommand extends Inspection {
         return new StateListing(group, index, codecs(configuration, group, rows), filter, rows);
     }
 
-    private void ofMember(MemberLogs logs, GroupDefinition group, RowStream rows) throws IOException {
-        StoredLog log = logs.require(group);
-        LogSurvey survey = logs.survey(log);
-        log.each(entry -> {
-            rows.progress.at(group.name(), entry.index());
-            survey.add(entry);
+    @Override
+    public void read(InspectedGroup inspected, RowStream rows) throws IOException {
+        inspected.log.each(entry -> {
+            rows.progress.at(inspected.definition.name(), entry.index());
+            inspected.survey.add(entry);
         });
+        long index = at == null ? inspected.survey.last() : at;
+        if (inspected.needsHistory(index)) {
+            ofHistory(inspected, rows);
+        } else {
+            ofLog(inspected, index, rows);
+        }
+    }
+
+    private void ofHistory(InspectedGroup inspected, RowStream rows) throws IOException {
+        ForeignSnapshot base = inspected.base;
+        long first = base == null ? 1 : base.manifest().index();
+        long index = at == null ? Math.max(first, inspected.survey.last()) : at;
+        String outOfReach = "index " + index + " of group " + inspected.definition.name() + " is out of reach: ";
+        if (base != null && index == first) {
+            listing(inspected.logs.configuration(), inspected.definition, index, rows)
+                    .list(base);
+        } else if (base != null && index < first) {
+            throw CommandFailed.usage(outOfReach + "the backup is from index " + first, "an earlier backup as --base");
+        } else if (index < first || index > inspected.survey.last()) {
+            throw CommandFailed.usage(
+                    outOfReach + inspected.describeRange(), "an index in that range, or another member");
+        } else {
+            replay(inspected, index, rows);
+        }
+    }
+
+    private void ofLog(InspectedGroup inspected, long index, RowStream rows) throws IOException {
+        MemberLogs logs = inspected.logs;
+        GroupDefinition group = inspected.definition;
+        LogSurvey survey = inspected.survey;
         if (at != null) {
             survey.requireReach(at);
         }
-        long index = at == null ? survey.last() : at;
         Manifest stored = survey.states().upTo(index).orElse(null);
         boolean behind = (stored == null ? 0 : stored.index()) < index;
         // A replay of epoch 0 needs the services of all groups.
@@ -123,15 +164,7 @@ final class InspectStateCommand extends Inspection {
                         .allMatch(each -> ShownMessages.BUILT_IN.containsAll(each.services()));
         boolean small = survey.bytesToReplay() + (stored == null ? 0 : stored.bytes()) <= SMALL_BYTES;
         if (behind && (at != null || hasMachine(logs.configuration(), group) || (builtIn && small))) {
-            show(
-                    LogReplay.upTo(logs.disk(), log, code(logs, group, survey.states(), rows), index),
-                    logs.configuration(),
-                    group,
-                    rows);
-            if (index > survey.committed()) {
-                rows.note(
-                        "group " + group.name() + ": the entries after " + survey.committed() + " may be uncommitted.");
-            }
+            replay(inspected, index, rows);
             return;
         }
         if (stored != null) {
@@ -148,11 +181,17 @@ final class InspectStateCommand extends Inspection {
         }
     }
 
-    private void show(LogReplay replay, Configuration configuration, GroupDefinition group, RowStream rows) {
+    private void replay(InspectedGroup inspected, long index, RowStream rows) throws IOException {
+        GroupDefinition group = inspected.definition;
+        LogReplay replay = inspected.replay(code(inspected, rows), index, index).executeUpTo(index);
         FrozenGroup state = replay.state();
-        StateListing listing = listing(configuration, group, state.index(), rows);
+        StateListing listing = listing(inspected.logs.configuration(), group, state.index(), rows);
         state.view().scan(KeyRange.all(), GroupMachine.machineEntries(listing));
         listing.finish(state.own() != null, null);
         noteIfRewritten(replay, group, rows);
+        long committed = inspected.survey.committed();
+        if (index > committed) {
+            rows.note("group " + group.name() + ": the entries after " + committed + " may be uncommitted.");
+        }
     }
 }

@@ -7,13 +7,10 @@ import io.concordat.change.internal.MachineVersions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.MachineOptions;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.execution.UserMachine;
 import io.concordat.engine.internal.restore.LogReplay;
-import io.concordat.engine.internal.restore.StoredStates;
-import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.restore.MemberCode;
@@ -21,6 +18,7 @@ import io.concordat.node.internal.restore.MemberLogs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -29,12 +27,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the subcommands of {@code inspect} share: the choice of groups, the user's code, and how they end. */
-abstract class Inspection extends ResultCommand {
+abstract class Inspection extends ResultCommand implements EntrySources.GroupReader {
     @Option(
             names = "--group",
             paramLabel = "NAME",
             description = "Only this group. By default, those of --machine and --type, or else all.")
     private @Nullable String group;
+
+    @Mixin
+    EntrySources sources = new EntrySources();
 
     @Mixin
     private MachineOptions options = new MachineOptions();
@@ -64,28 +65,35 @@ abstract class Inspection extends ResultCommand {
         return 0;
     }
 
-    List<GroupDefinition> groups(Configuration configuration) {
+    @Override
+    public List<GroupDefinition> groups(Configuration configuration) {
         machines.keySet().stream()
                 .filter(name -> !configuration.types().containsKey(name))
                 .forEach(name -> MemberLogs.named(configuration, name));
         return group != null
                 ? List.of(MemberLogs.named(configuration, group))
                 : configuration.groups().stream()
-                        .filter(each -> machines.isEmpty() || hasMachine(configuration, each))
+                        .filter(each -> isChosen(configuration, each))
                         .toList();
     }
 
-    /** Those of {@link #groups} that the member has a log of. */
-    List<GroupDefinition> groups(MemberLogs logs, RowStream rows) throws StorageException {
-        List<GroupDefinition> held = new ArrayList<>();
-        for (GroupDefinition each : groups(logs.configuration())) {
-            if (logs.of(each) == null) {
-                rows.note("group " + each.name() + ": this member has nothing of it yet.");
-            } else {
-                held.add(each);
+    @Override
+    public List<GroupDefinition> groups(Configuration present, Map<GroupDefinition, MemberLogs> removed) {
+        List<GroupDefinition> chosen = new ArrayList<>();
+        removed.forEach((each, logs) -> {
+            if (isChosen(logs.configuration(), each)) {
+                chosen.add(each);
             }
+        });
+        if (chosen.isEmpty()) {
+            return groups(present);
         }
-        return held;
+        present.groups().stream().filter(each -> isChosen(present, each)).forEach(chosen::add);
+        return chosen;
+    }
+
+    private boolean isChosen(Configuration configuration, GroupDefinition each) {
+        return group == null ? machines.isEmpty() || hasMachine(configuration, each) : group.equals(each.name());
     }
 
     boolean hasMachine(Configuration configuration, GroupDefinition of) {
@@ -122,8 +130,10 @@ abstract class Inspection extends ResultCommand {
     }
 
     /** Throws if the machine is missing, or if a replay would write to its store. */
-    MemberCode code(MemberLogs logs, GroupDefinition of, StoredStates states, RowStream rows) {
-        if (states.upTo(Long.MAX_VALUE).map(Manifest::store).isPresent()) {
+    MemberCode code(InspectedGroup inspected, RowStream rows) {
+        MemberLogs logs = inspected.logs;
+        GroupDefinition of = inspected.definition;
+        if (inspected.hasStore()) {
             throw MemberCode.storeWouldChange(of);
         }
         if (of.services().isEmpty() && !hasMachine(logs.configuration(), of)) {

@@ -86,7 +86,9 @@ public final class MachineOptions {
         String[] classAndVersion = name.split(":", 2);
         Constructor<?> constructor;
         try {
-            Class<?> type = Class.forName(classAndVersion[0]).asSubclass(StateMachine.class);
+            Class<?> type = Class.forName(
+                            classAndVersion[0], true, Thread.currentThread().getContextClassLoader())
+                    .asSubclass(StateMachine.class);
             constructor = constructor(type, classAndVersion.length > 1, store != null);
             constructor.setAccessible(true);
         } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {

@@ -96,7 +96,7 @@ public final class EpochHistory {
         for (HandoverCertificate next : some) {
             linked = new CertificateChain(linked, next);
         }
-        return new EpochHistory(this, of.id(), of.since(), linked, charter).stored();
+        return new EpochHistory(this, of.id(), Math.min(of.since(), linked.epoch), linked, charter).stored();
     }
 
     /** This history as it was in an earlier epoch, without the configuration. */

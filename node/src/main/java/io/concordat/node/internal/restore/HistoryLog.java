@@ -7,7 +7,6 @@ import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.disk.StorageException;
-import io.concordat.engine.internal.epoch.EpochMessage.Entries;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
@@ -27,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryLog extends StoredLog {
     private final GroupHistory kept;
+    private final boolean hasLog;
 
     /** The last entry that comes from the history. */
     private final long boundary;
@@ -35,14 +35,14 @@ public final class HistoryLog extends StoredLog {
     private HistorySpan replayed = HistorySpan.EMPTY;
     private LogTail replayedAfter = LogTail.EMPTY;
 
-    /** {@code log}: null if {@code logs} has none of the group. */
-    HistoryLog(MemberLogs logs, GroupHistory kept, @Nullable StoredLog log, EpochHistory epochs)
-            throws StorageException {
+    /** {@code hasLog}: whether {@code logs} has one of the group. */
+    HistoryLog(MemberLogs logs, GroupHistory kept, EpochHistory epochs, boolean hasLog) throws StorageException {
         super(logs.disk(), logs.node(), epochs);
         LogStart start = start();
         this.kept = kept;
+        this.hasLog = hasLog;
         this.boundary =
-                log == null ? kept.last() : start == null ? 0 : start.boundary().index();
+                !hasLog ? kept.last() : start == null ? 0 : start.boundary().index();
     }
 
     /** Lets {@link #each} read the files that may have such requests. It reads no others, unless they are replayed. */
@@ -122,8 +122,12 @@ public final class HistoryLog extends StoredLog {
         return boundary;
     }
 
+    public boolean hasLog() {
+        return hasLog;
+    }
+
     /** The first entry of the history, or else of the log. */
-    public long first() {
+    private long first() {
         return Math.min(kept.first(), boundary + 1);
     }
 

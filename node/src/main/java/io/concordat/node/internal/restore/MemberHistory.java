@@ -10,6 +10,7 @@ import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.ExecutedVersion;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.snapshot.ForeignSnapshot;
+import io.concordat.error.ErrorCode;
 import io.concordat.files.BackupFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
@@ -18,19 +19,23 @@ import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.directory.EpochFiles;
 import io.concordat.node.internal.local.LocalCluster;
 import io.concordat.node.internal.local.SingleMemberFile;
+import io.concordat.storage.internal.history.EntryFile;
 import io.concordat.storage.internal.history.GroupHistory;
 import io.concordat.storage.internal.history.HistoryEpoch;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code log.history} has kept in the directory of a member, which may be running. Changes no byte. */
 public final class MemberHistory {
+    private final Path home;
     private final SortedMap<Integer, GroupHistory> groups;
     private final Consumer<String> warnings;
 
@@ -42,6 +47,7 @@ public final class MemberHistory {
         Path data = home.resolve(NodeFile.DATA);
         LocalCluster alone = SingleMemberFile.read(home);
         Disk rules = new InMemoryDisk();
+        this.home = home;
         this.warnings = warnings;
         this.groups =
                 GroupHistory.open(data, MemberLogs.firstFile(home, alone, rules).id(), warnings);
@@ -59,13 +65,32 @@ public final class MemberHistory {
         this.withoutLogs = newest == null ? first : first.as(newest);
     }
 
-    public boolean isEmpty() {
-        return groups.isEmpty();
+    public static boolean exists(Path home) {
+        return Files.isDirectory(home.resolve(NodeFile.DATA).resolve(EntryFile.FOLDER));
     }
 
-    /** Takes the place of the member's logs if they cannot be read. */
-    public MemberLogs withoutLogs() {
-        return withoutLogs;
+    /** As {@link MemberLogs#read}. If the member runs or its logs do not open, {@code reading} gets empty ones. */
+    public <T> T withLogs(MemberLogs.Reading<T> reading) throws IOException {
+        AtomicBoolean opened = new AtomicBoolean();
+        try {
+            return MemberLogs.read(home, warnings, logs -> {
+                opened.set(true);
+                return reading.from(logs);
+            });
+        } catch (StorageException e) {
+            if (opened.get()) {
+                throw e;
+            }
+            if (groups.isEmpty()) {
+                warnings.accept("this member has no history. The setting log.history keeps one.");
+                throw e;
+            }
+            warnings.accept(
+                    e.code() == ErrorCode.DIRECTORY_IN_USE
+                            ? "the member is running, so only its history is read, which may lack the newest commands."
+                            : "only the history is read, because the log does not open: " + e.getMessage());
+            return reading.from(withoutLogs);
+        }
     }
 
     /** The removed groups that still have a history, oldest first, each with the last configuration that had it. */
@@ -80,19 +105,15 @@ public final class MemberHistory {
         return removed;
     }
 
-    /** Null if there is neither a history nor a log of the group. */
-    public @Nullable HistoryLog of(MemberLogs logs, GroupDefinition group) throws StorageException {
+    public HistoryLog of(MemberLogs logs, GroupDefinition group) throws StorageException {
         GroupHistory kept = groups.getOrDefault(group.id(), new GroupHistory(List.of(), warnings));
         StoredLog log = logs.disk().equals(withoutLogs.disk()) ? null : logs.of(group);
         if (log != null) {
-            return new HistoryLog(logs, kept, log, log.history());
+            return new HistoryLog(logs, kept, log.history(), true);
         }
-        HistoryEpoch newest = kept.newest().orElse(null);
-        if (newest == null) {
-            return null;
-        }
-        EpochHistory epochs = logs.file().history().excerpt(group, kept.certificates(), newest.charter());
-        return new HistoryLog(logs, kept, null, epochs);
+        Configuration charter = kept.newest().map(HistoryEpoch::charter).orElse(null);
+        EpochHistory epochs = logs.file().history().excerpt(group, kept.certificates(), charter);
+        return new HistoryLog(logs, kept, epochs, false);
     }
 
     /** The group's state in a backup; null if the group is younger. Throws {@link ConfigRefused} for a foreign one. */

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record EntryFile(
         Path path, GroupContext context, HistorySpan indexes, HistorySpan proposed, HistorySpan written) {
-    static final String FOLDER = "history";
+    public static final String FOLDER = "history";
 
     static final int HEADER_BYTES = 88;
     static final int FRAME_BYTES = 12;

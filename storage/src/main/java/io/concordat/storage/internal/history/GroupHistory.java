@@ -97,13 +97,16 @@ public final class GroupHistory {
         List<HistorySpan> gaps = new ArrayList<>(unreadable);
         long next = first();
         for (EntryFile file : files) {
-            gaps.add(new HistorySpan(next, Math.min(end, file.indexes().first() - 1)));
+            gaps.add(new HistorySpan(next, file.indexes().first() - 1));
             next = Math.max(next, file.indexes().last() + 1);
         }
         gaps.add(new HistorySpan(next, end));
-        gaps.removeIf(HistorySpan::isEmpty);
-        gaps.sort(Comparator.comparingLong(HistorySpan::first));
-        return gaps;
+        return gaps.stream()
+                .map(gap -> new HistorySpan(gap.first(), Math.min(gap.last(), end)))
+                .filter(gap -> !gap.isEmpty())
+                .distinct()
+                .sorted(Comparator.comparingLong(HistorySpan::first))
+                .toList();
     }
 
     /** The intact entries of the {@code wanted} files up to {@code end}, in order and each once. */

@@ -75,7 +75,7 @@ final class HistoryFolder {
 
     private void createFolder() throws IOException {
         if (!Files.isDirectory(site.folder)) {
-            Files.createDirectory(site.folder);
+            Files.createDirectory(site.folder, PortableFiles.mode(site.folder, "rwx------"));
         }
     }
 

@@ -1,0 +1,226 @@
+package io.concordat.cli.inspect;
+
+import static io.concordat.cli.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.Concordat;
+import io.concordat.NodeBuilder;
+import io.concordat.api.Codec;
+import io.concordat.api.Node;
+import io.concordat.cli.Ran;
+import io.concordat.cli.inspect.BadCommandTest.Add;
+import io.concordat.cli.inspect.BadCommandTest.Ledger;
+import io.concordat.node.NodeMetrics;
+import io.concordat.node.PortAllocator;
+import io.concordat.records.RecordCodec;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Listings and replays of a history that has gaps, or that spans upgrades, removals and restores. */
+@Tag("slow")
+class InspectHistoryTest {
+    private static final String CODE = " --machine ledger=" + Ledger.class.getName();
+    private static final Codec.Pair<Add, Long> CODEC = RecordCodec.pair(Add.class, Long.class);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void gapsAreNamedAndNeverReplayed() throws Exception {
+        init();
+        try (Node node = start("c/node-1", "1GiB")) {
+            add(node, "ledger", 1);
+            live("backup ./early");
+            add(node, "ledger", 20);
+        }
+        try (Node node = start("c/node-1", "0")) {
+            add(node, "ledger", 300);
+            live("client add --name other --out ./other");
+            add(node, "ledger", 0);
+            live("backup ./within");
+        }
+        String state = "inspect state ./c/node-1 --key alice -o json" + CODE + " --at ";
+        long before;
+        long after;
+        try (Node node = start("c/node-1", "1GiB")) {
+            live("backup ./late");
+            add(node, "ledger", 4_000);
+            before = indexOf("c/node-1", 20);
+            after = indexOf("c/node-1", 4_000);
+            MeterRegistry meters = new SimpleMeterRegistry();
+            new NodeMetrics(node).bindTo(meters);
+            assertThat(meters.get("concordat.history.gaps")
+                            .tag("group", "ledger")
+                            .gauge()
+                            .value())
+                    .isEqualTo(1);
+            assertThat(meters.get("concordat.history.reach.seconds")
+                            .tag("group", "ledger")
+                            .gauge()
+                            .value())
+                    .isPositive();
+            assertThat(run("inspect log ./c/node-1").exits(1).err()).contains("--history");
+            assertReplaysOnlyBesideTheGap(state, before, after);
+        }
+        assertReplaysOnlyBesideTheGap(state, before, after);
+
+        Path oldest;
+        try (Stream<Path> files = Files.list(directory.resolve("c/node-1/data/history"))) {
+            oldest = files.filter(file -> file.getFileName().toString().startsWith("1-"))
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow();
+        }
+        byte[] bytes = Files.readAllBytes(oldest);
+        bytes[new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("alice")] ^= 1;
+        Files.write(oldest, bytes);
+        String damage = "lacks the entries " + before + " to " + before;
+        String log = "inspect log ./c/node-1 --history --group ledger -o json";
+        assertThat(run(log).exits(0).err()).contains(damage);
+        assertThat(run(state + before + " --base ./early").exits(1).err()).contains(damage);
+        Object time = run(log + " --from " + after).object().get("time");
+        Ran recent = run(log + " --since " + time);
+        assertThat(recent.object()).containsEntry("index", after);
+        assertThat(recent.err())
+                .as("the damaged file is skipped")
+                .contains("has a gap")
+                .doesNotContain(damage);
+    }
+
+    private void assertReplaysOnlyBesideTheGap(String state, long before, long after) {
+        Ran all = run("inspect log ./c/node-1 --history --group ledger").exits(0);
+        assertThat(all.out()).containsSubsequence(":1}", ":20}", ":4000}").doesNotContain(":300}");
+        assertThat(all.err()).containsOnlyOnce("has a gap");
+        assertThat(run(state + before + " --history").exits(0).object()).containsEntry("value", 21L);
+        assertThat(run(state + before + " --base ./early").exits(0).object()).containsEntry("value", 21L);
+        assertThat(run(state + after + " --base ./early").exits(1).err()).contains("lacks the entries");
+        assertThat(run(state + after + " --base ./late").exits(0).object()).containsEntry("value", 4_321L);
+        assertThat(run(state + before + " --base ./late").exits(2).err()).contains("earlier backup");
+        assertThat(run(state + "99999 --base ./late").exits(2).err()).contains("out of reach");
+    }
+
+    @Test
+    void removedGroupsAndRestoredClustersAreReplayed() throws Exception {
+        init();
+        String type = " --group acme --key alice -o json --type tenant=" + Ledger.class.getName() + " --at ";
+        try (Node node = start("c/node-1", "1GiB")) {
+            live("group create --type tenant acme");
+            add(node, "acme", 7);
+            live("group remove acme --yes");
+            long removed = indexOf("c/node-1", 7);
+            live("group create --type tenant acme");
+            add(node, "acme", 10);
+            live("backup ./old");
+            add(node, "acme", 200);
+            long namesake = indexOf("c/node-1", 200);
+            assertThat(run("inspect state ./c/node-1 --history" + type + removed)
+                            .exits(0)
+                            .object())
+                    .containsEntry("value", 7L);
+            assertThat(run("inspect state ./c/node-1 --base ./old" + type + namesake)
+                            .exits(0)
+                            .object())
+                    .containsEntry("value", 210L);
+        }
+        run("restore ./old ./again --base-port " + PortAllocator.freeRun(10)).exits(0);
+        try (Node node = start("again/node-1", "1GiB")) {
+            run("backup ./new --cluster ./again --timeout 60s").exits(0);
+            add(node, "acme", 3_000);
+            String state = "inspect state ./again/node-1" + type + indexOf("again/node-1", 3_000);
+            assertThat(run(state + " --base ./old").exits(2).err()).contains("another cluster");
+            assertThat(run(state + " --history").exits(2).err()).contains("lacks entry 1");
+            assertThat(run(state + " --base ./new").exits(0).object()).containsEntry("value", 3_010L);
+        }
+    }
+
+    @Test
+    void aRunningGroupOfOneIsReplayedAcrossAnUpgrade() throws Exception {
+        try (Node node = alone().start()) {
+            add(node, "ledger", 1);
+        }
+        try (Node node = alone().host("ledger", () -> new Ledger("2")).start()) {
+            add(node, "ledger", 20);
+            String log = "inspect log ./one --history --replies -o json --to " + indexOf("one", 20);
+            assertThat(run(log + CODE + ":1" + CODE + ":2").exits(0).objects())
+                    .extracting(row -> row.get("reply"))
+                    .containsExactly(1L, 21L);
+            assertThat(run(log + CODE + ":2").exits(8).err()).contains("version");
+        }
+    }
+
+    @Test
+    void theBackupOfACopyThatWentItsOwnWayIsRefused() throws Exception {
+        init();
+        try (Stream<Path> files = Files.walk(directory.resolve("c/node-1"))) {
+            for (Path file : files.toList()) {
+                Path copy = directory
+                        .resolve("copy")
+                        .resolve(directory.resolve("c/node-1").relativize(file));
+                Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
+        long index;
+        try (Node node = start("copy", "0")) {
+            add(node, "ledger", 500);
+            live("backup ./fork");
+            index = node.status("ledger").appliedIndex();
+        }
+        try (Node node = start("c/node-1", "1GiB")) {
+            while (node.status("ledger").appliedIndex() <= index) {
+                add(node, "ledger", 1);
+            }
+        }
+        assertThat(run("inspect state ./c/node-1 --base ./fork" + CODE).exits(1).err())
+                .contains("does not continue");
+    }
+
+    private void init() {
+        run("init ./c --nodes 1 --group ledger --base-port " + PortAllocator.freeRun(10))
+                .exits(0);
+    }
+
+    private NodeBuilder alone() {
+        return member("one", "1GiB").raft("a=127.0.0.1:7400").set("limits.sessions", "77777");
+    }
+
+    private Node start(String home, String history) throws Exception {
+        return member(home, history).hostType("tenant", name -> new Ledger()).start();
+    }
+
+    private NodeBuilder member(String home, String history) {
+        return Concordat.node(directory.resolve(home))
+                .host("ledger", Ledger::new)
+                .set("client.timeout", "60s")
+                .set("log.history", history);
+    }
+
+    private static void add(Node node, String group, long amount) throws Exception {
+        node.group(group, CODEC).submit(new Add("alice", amount)).get();
+    }
+
+    private long indexOf(String home, long amount) {
+        String search = "inspect log ./" + home + " --history -o json --grep amount=" + amount;
+        eventually("the history has the command", () -> run(search).out().contains("alice"));
+        return (long) run(search).exits(0).objects().get(0).get("index");
+    }
+
+    private void live(String line) {
+        run(line + " --cluster ./c --timeout 60s").exits(0);
+    }
+
+    private Ran run(String line) {
+        return Ran.concordat(Stream.of(line.split(" "))
+                .map(word -> word.startsWith("./")
+                        ? directory.resolve(word).normalize().toString()
+                        : word)
+                .toArray(String[]::new));
+    }
+}
