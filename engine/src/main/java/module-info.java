@@ -3,6 +3,7 @@
 module io.concordat.engine {
     requires transitive io.concordat.core;
     requires com.google.protobuf;
+    requires java.management;
     requires org.slf4j;
 
     exports io.concordat.engine;

@@ -1,5 +1,7 @@
 package io.concordat.api;
 
+import io.concordat.runtime.internal.BatchedState;
+
 /**
  * A durable store whose data is a {@link KeyedState}, so that {@link StateMap} works on it. {@code
  * io.concordat.node.RocksDbStore} is one. Implement this interface only to delegate to such a store. A wrapper must
@@ -19,9 +21,19 @@ public interface KeyedStore extends DurableStore {
      *   <li>A {@linkplain KeyedState#freeze frozen view} throws {@link java.io.UncheckedIOException} once the store is
      *       closed, or a snapshot has replaced its state. It keeps old data on the disk, so {@linkplain View#close
      *       close} it.
-     *   <li>Any thread may call {@code freeze}. Outside the machine's calls, it gives the state after the last complete
-     *       batch, unless commands write on helper threads.
+     *   <li>Any thread may call {@code freeze}. A command and its helper threads see its writes, and other threads
+     *       the last complete batch. While a command waits or is slow, a reader can be taken for a helper, so readers
+     *       should call {@link #freezeLastBatch}.
      * </ul>
      */
     KeyedState state();
+
+    /**
+     * An immutable view of this member's state after its last complete batch, for a reader on any thread. It never
+     * shows a write that may still be undone, and does not wait for a command to end. {@linkplain View#close Close} it.
+     */
+    default View freezeLastBatch() {
+        KeyedState state = state();
+        return state instanceof BatchedState batched ? batched.freezeLastBatch() : state.freeze();
+    }
 }

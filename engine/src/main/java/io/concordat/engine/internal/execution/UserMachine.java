@@ -5,6 +5,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Revisions;
 import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.store.StoreState;
@@ -61,6 +62,8 @@ public final class UserMachine {
         if (keyed != null) {
             boolean orHelps = OldEpochRules.helpersFreezeUnfinishedWrites(moment.revision());
             keyed.detectCallsWith(() -> source.calls().isInCall(orHelps));
+            boolean findsHelpers = moment.revision() >= Revisions.HELPER_VIEWS;
+            keyed.detectHelpersWith(() -> findsHelpers && HelperThreads.includeCurrent(source.calls(), keyed.position() > 0));
         }
         this.opener = new MachineOpener(source, state, keyed);
         this.rollback = new Rollback(state, OldEpochRules.undoesNoStore(moment.revision()) ? null : keyed);

@@ -7,6 +7,7 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.KeyedStore;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.BatchedState;
 import io.concordat.runtime.internal.ScopedView.ScopedState;
 import java.io.IOException;
 import java.util.Map;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The working state of a {@link KeyedStore}. It outlasts its databases, each of which begins as a copy of a checkpoint.
  * Thread-safe. After a failure of the database, every access throws {@link java.io.UncheckedIOException}.
  */
-public final class StoreState implements KeyedState {
+public final class StoreState implements BatchedState {
 
     /** By thread, because the trial of a new version opens its machine while the old one runs. */
     private final Map<Thread, Opening> openings = new ConcurrentHashMap<>();
@@ -32,6 +33,7 @@ public final class StoreState implements KeyedState {
 
     private volatile Runnable writeCheck = this::refuseWithoutNode;
     private volatile BooleanSupplier inCall = () -> false;
+    private volatile BooleanSupplier helpsCall = () -> false;
     private volatile Consumer<String> onMisuse = mistake -> {};
     /** Whether the present batch has written on a helper thread. */
     private boolean helped;
@@ -80,6 +82,11 @@ public final class StoreState implements KeyedState {
     /** {@code check} tells whether the current thread works for a call of the machine. */
     public void detectCallsWith(BooleanSupplier check) {
         inCall = check;
+    }
+
+    /** {@code check} tells whether any other thread that freezes this state must see the call's writes. It may block. */
+    public void detectHelpersWith(BooleanSupplier check) {
+        helpsCall = check;
     }
 
     /** {@code handler} gets the mistakes of the maps in this store, and throws to fail the running call. */
@@ -175,10 +182,15 @@ public final class StoreState implements KeyedState {
      */
     @Override
     public View freeze() {
-        boolean ofMachine = inCall.getAsBoolean();
+        boolean ofMachine = inCall.getAsBoolean() || helpsCall.getAsBoolean();
         synchronized (this) {
             return ofMachine || helped ? database.freezePresent() : database.freezeCommitted();
         }
+    }
+
+    @Override
+    public synchronized View freezeLastBatch() {
+        return database.freezeCommitted();
     }
 
     /** Call it regularly: the ages of views are only as exact as its interval. */

@@ -22,7 +22,7 @@ public final class ViewWatch {
             LOG.warn(
                     "group {}: a frozen view of the durable store has kept deleted and replaced data on the disk for"
                             + " {} s (open views: {}). Close each view after its use:"
-                            + " try (View view = store.state().freeze()) { ... }",
+                            + " try (View view = store.freezeLastBatch()) { ... }",
                     group,
                     seconds,
                     use.open());

@@ -191,8 +191,8 @@ class KeyedStoreMachineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"7, afreeze", "8, a"})
-    void aThreadThatACommandWaitsForFreezesItsWritesOnlyInAnOldLog(int revision, String seen) {
+    @CsvSource({"7, afreeze", "8, a", "9, afreeze"})
+    void aThreadThatACommandWaitsForFreezesItsWritesExceptInRevisionEight(int revision, String seen) {
         start(revision);
         run(client.commands(1, "a"));
         assertThat(run(client.commands(2, "freeze"))).isEqualTo(seen);
@@ -211,6 +211,12 @@ class KeyedStoreMachineTest {
     void aTextBoundFailsWhereverItsMapWasCreated() {
         start(8);
         assertThat(run(client.commands(1, "constructed", "opened", "created"))).isEqualTo("FAILED FAILED FAILED");
+    }
+
+    @Test
+    void aTextBoundOnAStoreFailsNoCommandAfterRevisionEight() {
+        start(9);
+        assertThat(run(client.commands(1, "constructed", "opened"))).isEqualTo("constructed constructedopened");
     }
 
     @Test

@@ -33,7 +33,7 @@ class TextBoundsTest {
     private static final KeyRange AFTER_TEXT = KeyRange.all().after("1").limit(10);
 
     @Test
-    void aCommandFailsButTheMachineOpens() {
+    void inRevisionEightACommandFailsButTheMachineOpens() {
         assertThat(List.of(
                         AFTER_TEXT,
                         KeyRange.prefix("1").reversed(),
@@ -41,6 +41,11 @@ class TextBoundsTest {
                         KeyRange.all().before("1"),
                         KeyRange.all().through("1")))
                 .allSatisfy(range -> assertThat(count(range, 8)).isEqualTo("FAILED"));
+    }
+
+    @Test
+    void theHighestCharacterServesAsAnOpenEnd() {
+        assertThat(count(KeyRange.all().before("\uffff"), 9)).isEqualTo("2");
     }
 
     @Test
