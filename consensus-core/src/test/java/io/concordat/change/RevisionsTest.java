@@ -50,6 +50,7 @@ class RevisionsTest {
                         Revisions.SIXTEEN_SLOTS,
                         Revisions.SETTLED_VIEWS))
                 .containsOnly(8);
-        assertThat(List.of(Revisions.TOLERATED_TEXT_BOUNDS, Revisions.HELPER_VIEWS)).containsOnly(9);
+        assertThat(List.of(Revisions.TOLERATED_TEXT_BOUNDS, Revisions.HELPER_VIEWS))
+                .containsOnly(9);
     }
 }

@@ -223,6 +223,11 @@ public final class StateStanding {
         return !needsRepair() && (index >= now.cleanFrom() || index == now.rightBase());
     }
 
+    /** As {@link #vouchesFor}, but false while the state is disputed. */
+    public boolean shares(long index) {
+        return vouchesFor(index) && allows(Use.SHARE);
+    }
+
     /** The voters that have last outvoted this member. */
     public List<Integer> quorum() {
         return facts.quorum();

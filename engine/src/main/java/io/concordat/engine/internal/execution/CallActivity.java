@@ -35,12 +35,15 @@ enum CallActivity {
         String awaited = lock == null ? "" : lock.getClassName();
         boolean shared = awaited.startsWith(ReentrantReadWriteLock.class.getName())
                 || awaited.equals(StampedLock.class.getName());
-        if (shared || awaited.startsWith(ReentrantLock.class.getName()) || info.getThreadState() == Thread.State.BLOCKED) {
+        if (shared
+                || awaited.startsWith(ReentrantLock.class.getName())
+                || info.getThreadState() == Thread.State.BLOCKED) {
             long owner = info.getLockOwnerId();
             return owner == Thread.currentThread().getId() || (shared && owner < 0) ? AWAITS_OUR_LOCK : PROCEEDS;
         }
         // FutureTask and ForkJoinTask park in this method. If a JDK renames it, their waits count as signals.
-        if (Arrays.stream(info.getStackTrace()).limit(3).anyMatch(frame -> frame.getMethodName().equals("awaitDone"))) {
+        if (Arrays.stream(info.getStackTrace()).limit(3).anyMatch(frame -> frame.getMethodName()
+                .equals("awaitDone"))) {
             return AWAITS_TASK;
         }
         return lock == null && info.getThreadState() == Thread.State.TIMED_WAITING ? PROCEEDS : AWAITS_SIGNAL;

@@ -76,7 +76,8 @@ final class HelperThreads {
     /** Whether the current thread belongs to an executor, or the call has created it. */
     private static boolean runsTask(Call call) {
         return MachineCalls.hasCreatedThisThread(call)
-                || StackWalker.getInstance().walk(frames -> frames.anyMatch(
-                        frame -> frame.getClassName().startsWith("java.util.concurrent.")));
+                || StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.anyMatch(frame -> frame.getClassName().startsWith("java.util.concurrent.")));
     }
 }

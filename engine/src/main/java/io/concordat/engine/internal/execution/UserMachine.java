@@ -63,7 +63,8 @@ public final class UserMachine {
             boolean orHelps = OldEpochRules.helpersFreezeUnfinishedWrites(moment.revision());
             keyed.detectCallsWith(() -> source.calls().isInCall(orHelps));
             boolean findsHelpers = moment.revision() >= Revisions.HELPER_VIEWS;
-            keyed.detectHelpersWith(() -> findsHelpers && HelperThreads.includeCurrent(source.calls(), keyed.position() > 0));
+            keyed.detectHelpersWith(
+                    () -> findsHelpers && HelperThreads.includeCurrent(source.calls(), keyed.position() > 0));
         }
         this.opener = new MachineOpener(source, state, keyed);
         this.rollback = new Rollback(state, OldEpochRules.undoesNoStore(moment.revision()) ? null : keyed);

@@ -297,7 +297,7 @@ public final class GroupHost {
     }
 
     private void asked(int from, SnapshotMessage.Ask ask, @Nullable Replica replica) {
-        if (replica == null ? parts.standing.vouchesFor(ask.index()) : replica.offers(ask.index())) {
+        if (replica == null ? parts.standing.shares(ask.index()) : replica.offers(ask.index())) {
             parts.snapshots.server.asked(from, ask);
         } else {
             links.send(from, new SnapshotMessage.Absent(ask.index(), ask.manifest(), ask.number()));

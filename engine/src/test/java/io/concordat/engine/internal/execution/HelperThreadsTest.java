@@ -79,7 +79,7 @@ class HelperThreadsTest {
 
     private static void spinUntil(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
     }
 
@@ -88,7 +88,8 @@ class HelperThreadsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"future", "timed future", "timed fork-join task", "thread", "timed thread", "latch", "queue"})
+    @ValueSource(
+            strings = {"future", "timed future", "timed fork-join task", "thread", "timed thread", "latch", "queue"})
     void aHelperIsRecognizedByTheWaitOfItsCommand(String awaited) {
         Thread command = Thread.currentThread();
         CountDownLatch latch = new CountDownLatch(1);
@@ -144,7 +145,8 @@ class HelperThreadsTest {
         Callable<Boolean> member = () -> {
             HelperThreadsTest own = new HelperThreadsTest();
             return IntStream.range(0, 20)
-                    .allMatch(command -> own.afterAWrite(() -> IntStream.range(0, 64).parallel().allMatch(task -> own.seesWrite())));
+                    .allMatch(command -> own.afterAWrite(
+                            () -> IntStream.range(0, 64).parallel().allMatch(task -> own.seesWrite())));
         };
         for (Future<Boolean> result : pool.invokeAll(List.of(member, member, member))) {
             assertThat(result.get()).isTrue();
@@ -179,7 +181,10 @@ class HelperThreadsTest {
 
     @Test
     void aCommandThatWorksInAParallelStreamCountsAsWaiting() {
-        assertThat(afterAWrite(() -> IntStream.of(1).parallel().mapToObj(task -> CallActivity.of(Thread.currentThread())).toList()))
+        assertThat(afterAWrite(() -> IntStream.of(1)
+                        .parallel()
+                        .mapToObj(task -> CallActivity.of(Thread.currentThread()))
+                        .toList()))
                 .containsExactly(CallActivity.AWAITS_TASK);
     }
 
@@ -208,7 +213,8 @@ class HelperThreadsTest {
         "lock, child, true"
     })
     void theHolderOfALockThatTheCommandWaitsForIsAHelperOnlyIfItRunsATask(String kind, String holder, boolean sees) {
-        ReadWriteLock shared = kind.equals("stamped") ? new StampedLock().asReadWriteLock() : new ReentrantReadWriteLock();
+        ReadWriteLock shared =
+                kind.equals("stamped") ? new StampedLock().asReadWriteLock() : new ReentrantReadWriteLock();
         Consumer<Runnable> exclusive = kind.equals("monitor") ? this::inMonitor : holding(new ReentrantLock());
         boolean isExclusive = kind.equals("monitor") || kind.equals("lock");
         Consumer<Runnable> reading = isExclusive ? exclusive : holding(shared.readLock());

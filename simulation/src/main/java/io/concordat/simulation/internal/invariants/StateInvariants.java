@@ -59,6 +59,15 @@ public final class StateInvariants {
         checks.require(mistaken == 0, "no-false-repair", () -> "node " + mistaken + " gives up a state that is right");
     }
 
+    /** A copy could give a damaged state the majority, so only one that was {@code unsuspected} may be copied. */
+    public void copiesDamage(int node, int source, boolean unsuspected) {
+        checks.require(
+                unsuspected,
+                "doubted-state-stays",
+                () -> "node " + node + " has copied the damaged state of node " + source
+                        + ", which was disputed or not compared yet");
+    }
+
     /** A member that was outvoted answers nothing from its damaged state. */
     public void answers(int node, boolean outvotedAndDamaged) {
         checks.require(

@@ -87,6 +87,7 @@ public final class ReplicaMonitor implements DiskImage.Listener {
     private boolean undetectedRollback;
     private long rollbackEpoch;
     private long recoveredAt = NEVER;
+    private long startedAt;
 
     public ReplicaMonitor(int node, int group, SimulatedWorld world) {
         this.node = node;
@@ -191,6 +192,11 @@ public final class ReplicaMonitor implements DiskImage.Listener {
                 && tracer.now() - recoveredAt > SETTLING_NANOS;
     }
 
+    /** The time since the start of the process or of the epoch, whichever was later. */
+    public long ageNanos() {
+        return tracer.now() - startedAt;
+    }
+
     /** When this incarnation last worked on a recovery, nanoseconds; {@link #NEVER} when it needed none. */
     public long recoveredAt() {
         return recoveredAt;
@@ -242,6 +248,7 @@ public final class ReplicaMonitor implements DiskImage.Listener {
     private void started(ProtocolStart start, Protocol running) {
         boolean stateLoss = start.recovery() instanceof Recovery.StateLoss;
         protocol = running;
+        startedAt = tracer.now();
         if (epoch != start.context().epoch()) {
             epoch = start.context().epoch();
             votes.clear();
