@@ -66,7 +66,7 @@ public final class WordCounts extends TypedStateMachine<WordCounts.Word, Long> {
                 System.out.println("start " + start + ": "
                         + words.submit(new Word("hello")).get());
                 // An open view keeps replaced data on the disk.
-                try (View view = store.state().freeze()) {
+                try (View view = store.freezeLastBatch()) {
                     System.out.println("different words: " + view.count(KeyRange.all()));
                 }
             }
