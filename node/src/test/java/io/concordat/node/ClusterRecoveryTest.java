@@ -241,6 +241,7 @@ class ClusterRecoveryTest {
 
         RestoredCluster made = recovery(node).run();
         assertThat(volume.resolve("IDENTITY")).content().contains(made.id());
+        assertThatThrownBy(recovery(node).until("main", 2)::preview).hasMessageContaining("before-recovery-");
         try (TicketCluster alone = new TicketCluster(home);
                 ConcordatAdmin admin = ConcordatAdmin.connect(node.resolve(ClientFile.ADMIN))) {
             alone.start(1, UnaryOperator.identity());

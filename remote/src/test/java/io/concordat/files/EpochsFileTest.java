@@ -81,6 +81,14 @@ class EpochsFileTest {
     }
 
     @Test
+    void aClientIgnoresTheFileOfTheClusterBeforeARecovery() throws Exception {
+        EpochsFile.write(directory, after(first.history(), zero.next()));
+        ClusterFile recovered = file(filled(16, 8), member.publicKey());
+
+        assertThat(EpochsFile.readAsClient(directory, recovered).cluster()).isEqualTo(recovered.id());
+    }
+
+    @Test
     void aFileThatDoesNotContinueEpochZeroIsRefused() throws Exception {
         String text = EpochsFile.text(after(first.history(), zero.next()));
 

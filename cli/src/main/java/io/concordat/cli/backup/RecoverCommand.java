@@ -12,6 +12,7 @@ import io.concordat.cli.internal.PlainText;
 import io.concordat.cli.internal.ProgressLine;
 import io.concordat.cli.internal.Warnings;
 import io.concordat.files.ClientFile;
+import io.concordat.files.FileErrors;
 import io.concordat.files.NodeFile;
 import io.concordat.node.ClusterRecovery;
 import io.concordat.node.RestoredCluster;
@@ -86,6 +87,7 @@ public final class RecoverCommand extends ResultCommand {
 
     @Override
     public Integer call() throws IOException {
+        FileErrors.requireAccess(home);
         if (SingleMemberFile.read(home) != null) {
             throw CommandFailed.usage(
                     home + " is a group of one without ports, which cannot be recovered",

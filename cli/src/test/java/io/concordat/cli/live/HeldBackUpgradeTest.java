@@ -85,6 +85,18 @@ class HeldBackUpgradeTest {
         assertThat(run("status --group ledger").exits(0).objects()).hasSize(2).allSatisfy(row -> assertThat(row)
                 .containsEntry("release", Release.NUMBER)
                 .containsEntry("versions", Map.of("ledger", "2")));
+
+        stop();
+        nodes.clear();
+        start(1, "2", "1");
+        start(2, "2", "1");
+        run("health").exits(0);
+        for (String command : List.of("upgrade --dry-run", "upgrade")) {
+            assertThat(run(command).exits(0).object().get("warnings"))
+                    .as("versions that are hosted in the wrong order")
+                    .asString()
+                    .contains("'ledger' from version 2 down to 1");
+        }
     }
 
     private Node start(int number, String... versions) throws StartRefused {

@@ -79,6 +79,8 @@ public final class GroupMachine {
     private boolean broken;
     /** The machine's last answer, so that it is not called between batches. Due until it is asked. */
     private long userDeadline;
+
+    private boolean inTimer;
     /** Since when a failure of the machine holds up its timers, in cluster time; else {@link Long#MAX_VALUE}. */
     private long heldUpSince = Long.MAX_VALUE;
 
@@ -302,7 +304,9 @@ public final class GroupMachine {
      */
     private boolean execute(Batch batch, long now, HeldResults results, boolean again) {
         sessions.follow(FirstRevision.orPresent(batch, state.get(GroupFacts.KEY)));
+        inTimer = true;
         boolean mayRepeat = expire(now) && !again;
+        inTimer = false;
         Membership next = batch.membership();
         if (next != null) {
             membership = next;
@@ -347,6 +351,11 @@ public final class GroupMachine {
         } else {
             heldUpSince = Long.MAX_VALUE;
         }
+    }
+
+    /** After {@link #apply} has thrown: whether a timer or the expiry of a session has failed, and not a command. */
+    public boolean stoppedInTimer() {
+        return inTimer;
     }
 
     /** How long a failure of the machine had held up its timers at the last batch. At least 1 if it did, else 0. */

@@ -33,6 +33,7 @@ import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.engine.internal.snapshot.ForeignSnapshot;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.error.ErrorCode;
@@ -63,6 +64,7 @@ public final class LogReplay {
     private final MachineCalls calls;
     private final SnapshotStore store;
     private boolean rewritten;
+    private boolean outvoted;
     private Consumer<Changes.Change> published = change -> {};
 
     /** What the node runs. */
@@ -89,23 +91,25 @@ public final class LogReplay {
      * @param executedAs the versions that have written the state
      * @param newest the configuration of the log's epoch, or the one that the log has decided on
      * @param rewritten whether the code has produced another state than a quorum had confirmed
+     * @param outvoted whether it may continue a state that has differed from that of a quorum
      */
-    public record Result(FrozenGroup state, GroupDefinition executedAs, Configuration newest, boolean rewritten) {}
+    public record Result(
+            FrozenGroup state, GroupDefinition executedAs, Configuration newest, boolean rewritten, boolean outvoted) {}
 
     /** Begins at the newest stored state that holds no entry after {@code latest}. */
     public LogReplay(Disk disk, StoredLog log, Code code, long latest) throws IOException {
-        this(disk, log, code, store -> new StoredStates(store, log).load(latest));
+        this(disk, log, code, replay -> replay.loadStored(disk, latest));
     }
 
     /** Begins at the state in a backup, or without one at the first entry. */
     public static LogReplay after(@Nullable ForeignSnapshot base, Disk disk, StoredLog log, Code code)
             throws IOException {
-        return new LogReplay(disk, log, code, own -> base == null ? null : base.loadForReplay());
+        return new LogReplay(disk, log, code, replay -> base == null ? null : base.loadForReplay());
     }
 
     private interface Beginning {
         @Nullable
-        LoadedSnapshot load(SnapshotStore own) throws IOException;
+        LoadedSnapshot load(LogReplay replay) throws IOException;
     }
 
     private LogReplay(Disk disk, StoredLog log, Code code, Beginning beginning) throws IOException {
@@ -121,7 +125,7 @@ public final class LogReplay {
         this.name = definition().name();
         this.calls = new MachineCalls(name);
         this.store = SnapshotStore.open(disk.snapshots(history.group()), checkpoints);
-        LoadedSnapshot loaded = beginning.load(store);
+        LoadedSnapshot loaded = beginning.load(this);
         long index = loaded == null ? 0 : loaded.manifest().index();
         this.epoch = history.epochAt(index + 1);
         Settings agreed = charter().settings();
@@ -131,6 +135,17 @@ public final class LogReplay {
                 ? GroupMachine.empty(history.context(epoch), code.limits(agreed), rules, machines)
                 : loaded.restore(history.context(epoch), code.limits(agreed), rules, machines);
         judgeChanges();
+    }
+
+    private @Nullable LoadedSnapshot loadStored(Disk disk, long latest) throws IOException {
+        StoredStates states = new StoredStates(disk, store, log);
+        if (states.upTo(latest).map(Manifest::store).isPresent()) {
+            // If the machine is missing, that must not look like a failure of its store.
+            MachineSource unused = machines(false);
+        }
+        LoadedSnapshot loaded = states.load(latest);
+        outvoted = states.mayDiffer(loaded);
+        return loaded;
     }
 
     /** Executes the whole log. */
@@ -169,7 +184,8 @@ public final class LogReplay {
                 whole(machine, checkpoints, definition()),
                 definition(),
                 next == null ? configuration(history.epoch()) : next,
-                rewritten);
+                rewritten,
+                outvoted);
     }
 
     /** Without the content of a durable store. */
@@ -197,7 +213,7 @@ public final class LogReplay {
         GroupMachine machine =
                 GroupMachine.empty(context, code.limits(agreed), EpochSettings.of(configuration), machines);
         machine.apply(LogChain.genesis(context, configuration.roster().membership(configuration.epoch())));
-        return new Result(whole(machine, checkpoints, group), group, configuration, false);
+        return new Result(whole(machine, checkpoints, group), group, configuration, false, false);
     }
 
     /** The state with the content of its durable store, if it has one. */
@@ -247,12 +263,20 @@ public final class LogReplay {
                         ErrorCode.FAILED,
                         Advice.with(
                                 "entry " + entry.index() + " stops the state machine: " + Thrown.describe(e),
-                                "Correct the code or its class path, or go back with `concordat recover --until " + name
-                                        + "@" + (entry.index() - 1) + "`."));
+                                "Correct the code or its class path, or go back " + wayBack(entry)));
             }
             rewritten |= ReplayCheck.contradicts(confirmed, machine, calls)
                     || ReplayCheck.contradicts(store.saved(), entry, machine, calls);
         }
+    }
+
+    /** Without the entry that has run it, a timer would only fire again in the new cluster. */
+    private String wayBack(LogEntry fatal) {
+        String command = "with `concordat recover --until " + name + "@";
+        return machine.stoppedInTimer()
+                ? command + "INDEX` to before the command that set the failing timer, or opened the expired session."
+                        + " `concordat inspect log` lists the commands."
+                : command + (fatal.index() - 1) + "`.";
     }
 
     private void judgeChanges() {

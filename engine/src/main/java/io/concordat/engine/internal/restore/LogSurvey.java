@@ -3,6 +3,7 @@ package io.concordat.engine.internal.restore;
 import io.concordat.batch.LogEntry;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.RestoreFloor;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
@@ -105,7 +106,19 @@ public final class LogSurvey {
                     Advice.with(
                             "index " + index + " is out of reach: this member has the states from index "
                                     + states.earliest() + " to " + last,
-                            "Choose an index in that range, or try another member or a backup."));
+                            adviceFor(index)));
         }
+    }
+
+    private String adviceFor(long index) {
+        Configuration known = history.configuration();
+        if (known != null && index < Math.min(states.earliest(), RestoreFloor.of(known.settings()))) {
+            return "That index is from before a restore or a recovery. A recovery has kept the old log in"
+                    + " before-recovery-ID, in the directory of the recovered member: inspect that, or recover a copy of it.";
+        }
+        return (index <= last && states.beginAfterRepair()
+                        ? "Its earlier states may hold the damage that it has repaired since. "
+                        : "")
+                + "Choose an index in that range, or try another member or a backup.";
     }
 }

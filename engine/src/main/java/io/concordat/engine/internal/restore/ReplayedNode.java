@@ -5,24 +5,22 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
-import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.log.StoredLog;
-import io.concordat.protocol.LogStart;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What one stopped member has of its cluster: the state of each group after its log, and the configuration. */
 public final class ReplayedNode implements SavedStates {
-    private final List<String> outvoted = new ArrayList<>();
+
     private final SortedMap<Integer, LogReplay.Result> groups = new TreeMap<>();
     private final SortedMap<String, Long> indexes = new TreeMap<>();
     private final Map<Integer, Long> until;
@@ -73,13 +71,7 @@ public final class ReplayedNode implements SavedStates {
     }
 
     private LogReplay.Result replay(Disk disk, StoredLog log, LogReplay.Code code, String name) throws IOException {
-        LogStart start = log.start();
-        if (StateStanding.wasOutvoted(
-                disk,
-                log.history().group(),
-                start == null ? 0 : start.snapshot().index())) {
-            outvoted.add(name);
-        }
+
         try {
             Long last = until.get(log.history().group());
             return last == null ? LogReplay.run(disk, log, code) : LogReplay.until(disk, log, code, last);
@@ -94,13 +86,17 @@ public final class ReplayedNode implements SavedStates {
 
     /** The groups whose snapshot may hold a state that has differed from that of a quorum. */
     public List<String> outvoted() {
-        return List.copyOf(outvoted);
+        return namesOf(LogReplay.Result::outvoted);
     }
 
     /** The groups in which the code has produced another state than a quorum had confirmed. */
     public List<String> rewritten() {
+        return namesOf(LogReplay.Result::rewritten);
+    }
+
+    private List<String> namesOf(Predicate<LogReplay.Result> chosen) {
         return groups.values().stream()
-                .filter(LogReplay.Result::rewritten)
+                .filter(chosen)
                 .map(each -> each.executedAs().name())
                 .toList();
     }

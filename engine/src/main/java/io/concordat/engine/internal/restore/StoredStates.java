@@ -3,6 +3,7 @@ package io.concordat.engine.internal.restore;
 import io.concordat.api.View;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
@@ -24,13 +25,17 @@ public final class StoredStates {
     private final SnapshotStore store;
     private final LogTail boundary;
     private final List<Manifest> newestFirst = new ArrayList<>();
+    /** They may hold a state that has differed from that of a quorum. */
+    private final List<Manifest> doubtful;
+    /** Whether the member would still be outvoted after a start. Then it has nothing better than doubtful states. */
+    private final boolean outvoted;
 
     /** For readers without the state machine, and so without its durable store. */
     public StoredStates(Disk disk, StoredLog log) throws IOException {
-        this(SnapshotStore.open(disk.snapshots(log.history().group())), log);
+        this(disk, SnapshotStore.open(disk.snapshots(log.history().group())), log);
     }
 
-    StoredStates(SnapshotStore store, StoredLog log) throws IOException {
+    StoredStates(Disk disk, SnapshotStore store, StoredLog log) throws IOException {
         LogStart start = log.start();
         this.store = store;
         this.boundary = start == null ? LogTail.EMPTY : start.boundary();
@@ -51,18 +56,41 @@ public final class StoredStates {
             newestFirst.add(saved);
         }
         newestFirst.sort(Comparator.comparingLong(Manifest::index).reversed());
+        int group = log.history().group();
+        this.outvoted = StateStanding.wasOutvoted(
+                disk, group, start == null ? 0 : start.snapshot().index());
+        this.doubtful = newestFirst.stream()
+                .filter(each -> StateStanding.wasOutvoted(disk, group, each.index()))
+                .toList();
+    }
+
+    /** Going back to a state from before a repair would revive the damage. */
+    private List<Manifest> usable() {
+        return newestFirst.stream()
+                .filter(each -> outvoted || !doubtful.contains(each))
+                .toList();
+    }
+
+    /** Whether earlier states are left out, because the member has been repaired since. */
+    boolean beginAfterRepair() {
+        return usable().size() < newestFirst.size();
+    }
+
+    /** Whether a replay that begins with {@code loaded} may continue a state that has differed from that of a quorum. */
+    boolean mayDiffer(@Nullable LoadedSnapshot loaded) {
+        return outvoted || (loaded != null && doubtful.contains(loaded.manifest()));
     }
 
     /** The newest one that holds no entry after {@code index}. */
     public Optional<Manifest> upTo(long index) {
-        return newestFirst.stream().filter(each -> each.index() <= index).findFirst();
+        return usable().stream().filter(each -> each.index() <= index).findFirst();
     }
 
     /** The lowest index whose state a replay can produce. */
     public long earliest() {
         return boundary.index() == 0
                 ? 1
-                : newestFirst.stream().mapToLong(Manifest::index).min().orElse(boundary.index());
+                : usable().stream().mapToLong(Manifest::index).min().orElse(boundary.index());
     }
 
     /** As {@link LoadedSnapshot#each}. */
@@ -75,7 +103,9 @@ public final class StoredStates {
     LoadedSnapshot load(long index) throws IOException {
         String damage = "its manifest is missing or damaged";
         String later = "";
-        for (Manifest manifest : newestFirst) {
+        // If the newest state of the last survivor is damaged, a doubtful one with a warning is better than none.
+        boolean lastResort = index == Long.MAX_VALUE && boundary.index() > 0;
+        for (Manifest manifest : lastResort ? newestFirst : usable()) {
             if (manifest.index() > index) {
                 later = ". The next stored state is at index " + manifest.index();
                 continue;

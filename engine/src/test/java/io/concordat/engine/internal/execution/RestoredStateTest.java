@@ -121,6 +121,19 @@ class RestoredStateTest {
     }
 
     @Test
+    void aTimerThatStopsTheMachineIsPassedOnlyBeforeTheCommandThatSetIt() throws Exception {
+        append(0, client.open(HOUR), client.commands(1, "before"));
+        append(0, client.commands(2, "timer"));
+        append(0, client.commands(3, "other"));
+        Disk stored = stored();
+
+        assertThatThrownBy(() -> replay(stored))
+                .hasMessageContainingAll(
+                        "entry 4 stops", "main@INDEX", "before the command that set the failing timer");
+        assertThat(said(replay(restored(until(stored, 2))))).isEqualTo("before ended floor-77 ");
+    }
+
+    @Test
     void underRaftWithSeveralVotersAnEntryThatWasNeverExecutedMayBeUncommitted() throws Exception {
         append(0, client.open(HOUR), client.commands(1, "before"));
         List<ClusterMember> four = IntStream.rangeClosed(1, 4)
@@ -260,6 +273,20 @@ class RestoredStateTest {
         @Override
         public Bytes query(Query query) {
             return Bytes.EMPTY;
+        }
+
+        @Override
+        public long nextDeadline() {
+            return Objects.requireNonNullElse(state.get(SAID), Bytes.EMPTY)
+                            .toUtf8()
+                            .contains("timer")
+                    ? 0
+                    : Long.MAX_VALUE;
+        }
+
+        @Override
+        public void expire(Expiry due) {
+            throw new StackOverflowError();
         }
 
         @Override

@@ -36,6 +36,7 @@ import io.concordat.node.internal.code.FirstConfiguration;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.legacy.OriginFile;
 import io.concordat.node.internal.process.NodeShutdown;
+import io.concordat.runtime.internal.Owner;
 import io.concordat.runtime.internal.SideBySide;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.LogStore;
@@ -112,6 +113,13 @@ public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
     }
 
     public DataDirectory lock() throws IOException {
+        if (Owner.of(home.resolve(NodeFile.DATA), home).isAnotherUser()) {
+            LoggerFactory.getLogger(NodeDirectory.class)
+                    .warn(
+                            "This node runs as root, but {} belongs to another user. That user gets the new files at"
+                                    + " an orderly stop. After a crash, run `chown -R` before that user starts the node.",
+                            home);
+        }
         return DataDirectory.open(home.resolve(NodeFile.DATA), epochs.first().id(), own.node());
     }
 
