@@ -300,6 +300,20 @@ class CallsTest {
                 .containsExactly("2 true", "1 false");
     }
 
+    @Test
+    void aWatcherCatchesUpInMessagesOfBoundedSizeWithWholeRevisions() {
+        IntStream.range(0, 12).forEach(key -> client.put("k" + key, ByteString.copyFrom(new byte[300_000])));
+        client.delete("key: 'k' range_end: 'l'");
+        client.put("k", ByteString.EMPTY);
+        Exchange<WatchResponse> watch = client.watch(false);
+
+        watch.send(RawClient.create("key: 'k' range_end: 'l' start_revision: 1 prev_kv: true")).next();
+
+        assertThat(Stream.generate(watch::next).limit(5))
+                .extracting(message -> message.getEventsCount() + " up to " + message.getHeader().getRevision())
+                .containsExactly("5 up to 6", "5 up to 11", "2 up to 13", "12 up to 14", "1 up to 15");
+    }
+
     /** If the node had queued the events of the slow client, it would get them all, and no cancellation. */
     @Test
     void aWatcherThatDoesNotReadGetsNoQueueAndDelaysNoOtherOne() {

@@ -41,7 +41,7 @@ public record StoredEvent(long revision, Bytes encoded) {
         return encoded.u64(0);
     }
 
-    long version() {
+    public long version() {
         return encoded.u64(8);
     }
 

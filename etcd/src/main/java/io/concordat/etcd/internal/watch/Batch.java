@@ -1,5 +1,6 @@
 package io.concordat.etcd.internal.watch;
 
+import io.concordat.etcd.internal.state.Requests;
 import io.concordat.etcd.internal.answer.Cursor;
 import io.concordat.etcd.internal.state.History;
 import io.concordat.etcd.internal.state.History.Placed;
@@ -11,6 +12,8 @@ import java.util.List;
 final class Batch {
     /** As in etcd. */
     private static final int MAX_REVISIONS = 1_000;
+    /** Well below the 4 MiB that gRPC clients accept by default. Only a single revision may exceed it. */
+    private static final int MAX_BYTES = Requests.MAX_BYTES;
     /** The places of so many events are noted. More events are searched again when they are sent. */
     private static final int LISTED = 8;
     /** That search is not worth it among so many revisions for each event. */
@@ -20,22 +23,33 @@ final class Batch {
     private long lastRevision;
     private int revisions;
     private int count;
+    private long bytes;
+    private long previousRevision;
+    private int countBeforeLastRevision;
 
-    Batch(Place first) {
-        add(first);
-    }
-
-    void add(Place place) {
+    /** If the event makes the message too long, its whole revision is left for the next batch. */
+    void add(Place place, int eventBytes) {
+        if (place.revision() != lastRevision) {
+            revisions++;
+            previousRevision = lastRevision;
+            countBeforeLastRevision = count;
+            lastRevision = place.revision();
+        }
         if (count++ < LISTED) {
             listed.add(place);
         }
-        revisions += place.revision() == lastRevision ? 0 : 1;
-        lastRevision = place.revision();
+        bytes += eventBytes;
+        if (bytes > MAX_BYTES && revisions > 1) {
+            listed.removeIf(each -> each.revision() == lastRevision);
+            lastRevision = previousRevision;
+            count = countBeforeLastRevision;
+        }
     }
 
     /** Whether it takes no further revision. A revision itself is never split. */
     boolean isFull() {
         return revisions >= MAX_REVISIONS
+                || bytes > MAX_BYTES
                 || (count >= LISTED && lastRevision - first().revision() > (long) SPARSE * count);
     }
 

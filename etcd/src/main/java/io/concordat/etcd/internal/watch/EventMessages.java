@@ -79,13 +79,9 @@ final class EventMessages {
         Event.Builder event = Event.newBuilder()
                 .setType(stored.isDelete() ? Event.EventType.DELETE : Event.EventType.PUT)
                 .setKv(stored.keyValue());
-        long floor = Math.max(watcher.compactedAtCreation, view.figures().whole());
-        // A key that one transaction deletes and creates again has no previous value.
-        if (watcher.wantsPrevious && stored.revision() > floor && event.getKv().getVersion() != 1) {
-            StoredEvent old = view.history().get(stored.key(), Place.after(stored.revision() - 1));
-            if (old != null) {
-                event.setPrevKv(old.keyValue());
-            }
+        StoredEvent previous = watcher.previous(stored, view);
+        if (previous != null) {
+            event.setPrevKv(previous.keyValue());
         }
         return event.build();
     }

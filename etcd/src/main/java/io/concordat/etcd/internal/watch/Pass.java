@@ -43,10 +43,13 @@ final class Pass {
             }
             Batch batch = watcher.batch;
             if (batch == null) {
-                watcher.batch = new Batch(place);
+                batch = new Batch();
+                watcher.batch = batch;
                 begun.add(watcher);
-            } else if (place.revision() == batch.lastRevision() || !batch.isFull()) {
-                batch.add(place);
+            }
+            if (place.revision() == batch.lastRevision() || !batch.isFull()) {
+                // A watcher that keeps up gets one revision at a time, whatever its size.
+                batch.add(place, ofThoseBehind ? watcher.bytesOf(found.event(), view) : 0);
             }
         });
     }

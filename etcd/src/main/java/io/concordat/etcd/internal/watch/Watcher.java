@@ -1,5 +1,6 @@
 package io.concordat.etcd.internal.watch;
 
+import io.concordat.etcd.internal.state.Place;
 import io.concordat.bytes.Bytes;
 import io.concordat.etcd.internal.state.KeyRange;
 import io.concordat.etcd.internal.state.StoreView;
@@ -14,7 +15,7 @@ final class Watcher {
     final WatchStream stream;
     final long id;
     final KeyRange range;
-    final boolean wantsPrevious;
+    private final boolean wantsPrevious;
     final boolean wantsProgress;
     final boolean takesFragments;
     private final boolean puts;
@@ -22,7 +23,7 @@ final class Watcher {
     /** Of the store, when the watcher was created. */
     final long createdAt;
 
-    final long compactedAtCreation;
+    private final long compactedAtCreation;
     /** It needs no event before this revision. Unless it is behind, it has also got all up to the hub's position. */
     long next;
 
@@ -56,6 +57,22 @@ final class Watcher {
     /** Whether it asks for events of this kind. */
     boolean wants(StoredEvent event) {
         return event.isDelete() ? deletes : puts;
+    }
+
+    /** The previous value that it gets with {@code event}, if any. */
+    @Nullable
+    StoredEvent previous(StoredEvent event, StoreView view) {
+        long floor = Math.max(compactedAtCreation, view.figures().whole());
+        // A key that one transaction deletes and creates again has no previous value.
+        return wantsPrevious && event.revision() > floor && event.version() != 1
+                ? view.history().get(event.key(), Place.after(event.revision() - 1))
+                : null;
+    }
+
+    /** About what {@code event} takes in its message. */
+    int bytesOf(StoredEvent event, StoreView view) {
+        StoredEvent previous = previous(event, view);
+        return event.encoded().length() + (previous == null ? 0 : previous.encoded().length());
     }
 
     /** The first revision that it still needs. */
