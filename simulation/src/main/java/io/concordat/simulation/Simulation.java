@@ -1,5 +1,7 @@
 package io.concordat.simulation;
 
+import io.concordat.memory.internal.MemoryPlan;
+import io.concordat.config.internal.AgreedLimits;
 import io.concordat.api.StateMachine;
 import io.concordat.config.Settings;
 import io.concordat.protocol.ProtocolFactory;
@@ -88,7 +90,10 @@ public final class Simulation {
 
     /** As {@link #machine}, with a model that checks the replies. */
     public Simulation workload(Workload other) {
-        return changed(p -> p.workload = other);
+        return changed(p -> {
+            p.workload = other;
+            p.limits = AgreedLimits.in(MemoryPlan.ofTestCluster(Settings.NONE));
+        });
     }
 
     /**

@@ -106,6 +106,11 @@ record FirstLimits(Settings chosen, int groups) {
                         LARGE_COMMANDS.values().keySet(), limits.values().keySet());
     }
 
+    /** The chosen settings, with the largest command that a new cluster with enough heap would add. */
+    Settings withLargeCommands() {
+        return allowLargeCommands(unreduced()) ? overlaid(chosen, LARGE_COMMANDS.values()) : chosen;
+    }
+
     /** The settings to store. They exceed the heap if the chosen ones leave no other way. */
     Settings completed(Settings own) {
         Settings fitted = fittedTo(own);

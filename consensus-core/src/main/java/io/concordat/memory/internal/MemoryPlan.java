@@ -78,6 +78,11 @@ public record MemoryPlan(Settings settings, long heap) {
         return of(new HeapDemand(new FirstLimits(chosen, groups).completed(sized), groups), HEAP.in(sized));
     }
 
+    /** For a cluster in a test. It accepts the commands that a new cluster accepts, but has no heap to fit into. */
+    public static Settings ofTestCluster(Settings chosen) {
+        return new FirstLimits(chosen, 1).withLargeCommands();
+    }
+
     /** The {@code jvm.heap} of {@link #ofNewCluster}, as a setting. Empty if it is that of {@code own}. */
     public static Map<String, String> grownHeap(Settings chosen, int groups, Settings own) {
         FirstLimits limits = new FirstLimits(chosen, groups);

@@ -78,7 +78,7 @@ public final class SeededSettings {
         }
         RandomSource random = new SeededRandom(seed ^ LIMITS_SEED);
         boolean tight = plan.faults.contains(FaultKind.CLIENT_FLOOD) && random.chance(0.5);
-        Limits limits = tight ? Limits.DEFAULTS.with(TIGHT) : Limits.DEFAULTS;
+        Limits limits = tight ? Limits.DEFAULTS.with(TIGHT) : plan.limits;
         if (tight && changing) {
             limits = limits.with(Map.of("bundleBytes", CHANGE_BYTES));
         }

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.plan;
 
+import io.concordat.config.Limits;
 import io.concordat.api.StateMachine;
 import io.concordat.config.Settings;
 import io.concordat.protocol.ProtocolFactory;
@@ -63,6 +64,8 @@ public final class SimulationPlan implements Cloneable {
 
     public boolean services;
     public Workload workload = REGISTERS;
+    /** Some seeds lower them. */
+    public Limits limits = Limits.DEFAULTS;
     /** Replaces the machine of the workload. */
     public @Nullable Supplier<Supplier<StateMachine>> perMember;
 
