@@ -32,6 +32,7 @@ public final class TransferTime {
     /** The recent mean of bundles that are too small to measure the link. */
     private long smallNanos;
 
+    private boolean lastWasLarge;
     private long nextSampleAt = Long.MIN_VALUE;
 
     /** The last large bundle under each primary. */
@@ -51,9 +52,10 @@ public final class TransferTime {
      * @param primary see {@link GroupConnection#primary}
      */
     public void waited(long bytes, long nanos, long aloneNanos, int primary, long now) {
-        if (bytes >= LEAST_MEASURED_BYTES) {
+        lastWasLarge = bytes >= LEAST_MEASURED_BYTES;
+        if (lastWasLarge) {
             lastBytes = bytes;
-            lastNanos = nanos;
+            lastNanos = Math.max(1, nanos);
             lastNanosOfGroup = nanos > aloneNanos ? nanos - aloneNanos : nanos;
             if (primary != 0) {
                 byPrimary.put(primary, new Timing(now, bytes, nanos));
@@ -61,6 +63,11 @@ public final class TransferTime {
         } else {
             smallNanos += (nanos - smallNanos) / 8;
         }
+    }
+
+    /** What the last bundle has taken; 0 if it was small. */
+    public long latestNanos() {
+        return lastWasLarge ? lastNanos : 0;
     }
 
     /** Twice what so many bytes have needed lately. It is never scaled up, because a failover may have caused it. */
@@ -101,10 +108,10 @@ public final class TransferTime {
     /**
      * How many bytes of new commands a bundle should take: what has lately been answered within one attempt. A command
      * that was sent holds up all later ones of its session, even after its caller has given up. One that waits can
-     * still be refused.
+     * still be refused. So the first bundles are small: many clients may begin at once.
      */
     public long bundleBytes() {
-        return Math.max(LEAST_BUNDLE_BYTES, (long) ((double) lastBytes * attemptNanos / Math.max(1, lastNanos)));
+        return Math.max(LEAST_BUNDLE_BYTES, lastNanos == 0 ? 0 : (long) ((double) lastBytes * attemptNanos / lastNanos));
     }
 
     /** The time beyond one attempt after which a bundle is sent again. */

@@ -28,6 +28,8 @@ public final class RollCall {
 
     private static final long SHORTEST_PAUSE_NANOS = 200_000_000;
     private static final long LONGEST_PAUSE_NANOS = 1_000_000_000;
+    /** For so long, a sign of work explains a silence. One batch of large commands may take seconds. */
+    private static final long RECENT_NANOS = 4 * LONGEST_PAUSE_NANOS;
     /** Between these bounds, the pause between two rounds is this part of the silence so far. */
     private static final int PAUSES_PER_SILENCE = 8;
 
@@ -43,8 +45,10 @@ public final class RollCall {
     /** The last reply of each member in the present silence. */
     private final SortedMap<Integer, Reply> replies = new TreeMap<>();
 
-    /** When each voter has replied that it has a quorum and unexecuted batches, if that was its last reply. */
-    private final SortedMap<Integer, Long> executingAt = new TreeMap<>();
+    /** When each voter has last shown that it works, unless it has failed or lost its quorum since. */
+    private final SortedMap<Integer, Long> workingAt = new TreeMap<>();
+    /** The last reply of each voter, also from an earlier silence. */
+    private final SortedMap<Integer, Commit> commits = new TreeMap<>();
 
     /** Whether something was sent, or has waited to be sent, since the group's last answer. */
     private boolean silent;
@@ -72,6 +76,8 @@ public final class RollCall {
     }
 
     private record Reply(int leader, long epoch, long term, long at) {}
+
+    private record Commit(long term, long index, long at) {}
 
     RollCall(ClientContext context, LeaderFinder finder, Client client) {
         this.context = context;
@@ -115,10 +121,10 @@ public final class RollCall {
         return silent && context.now() - quietSince > 2 * SILENCE_NANOS;
     }
 
-    /** Whether the group is silent because its state machine is busy. */
+    /** Whether the group is silent because it is busy with other work. */
     public boolean findsBacklog() {
-        executingAt.values().removeIf(at -> context.now() - at > 2 * LONGEST_PAUSE_NANOS);
-        return executingAt.size()
+        workingAt.values().removeIf(at -> context.now() - at > RECENT_NANOS);
+        return workingAt.size()
                 >= context.setup.replies().matchingReplies(context.setup.nodes().size());
     }
 
@@ -195,24 +201,31 @@ public final class RollCall {
         long answersBefore = answersOfGroup;
         CompletableFuture<?> unused = client.whoLeads(node, wakes).whenComplete((status, failure) -> {
             asked.remove(node);
-            executingAt.remove(node);
             if (failure != null) {
+                workingAt.remove(node);
                 replies.remove(node);
                 return;
             }
             if (context.setup.nodes().contains(node)) {
                 context.errors.conditions.reported(node, status.getConditionsMap());
-            }
-            if (context.setup.nodes().contains(node)
-                    && status.getAppliedIndex() < status.getCommitIndex()
-                    && !status.containsConditions(Condition.NO_QUORUM)
-                    && !status.containsConditions(Condition.FAILED)) {
-                executingAt.put(node, context.now());
+                noteWork(node, status);
             }
             if (silent && answersBefore == answersOfGroup && needsLeader()) {
                 replied(node, status);
             }
         });
+    }
+
+    /** A slow state machine shows as unexecuted batches. With slow links or disks, only new commits show the work. */
+    private void noteWork(int voter, StatusReply status) {
+        long now = context.now();
+        Commit before = commits.put(voter, new Commit(status.getTerm(), status.getCommitIndex(), now));
+        boolean advances = before != null && before.term == status.getTerm() && now - before.at <= RECENT_NANOS && before.index < status.getCommitIndex();
+        if (status.containsConditions(Condition.NO_QUORUM) || status.containsConditions(Condition.FAILED)) {
+            workingAt.remove(voter);
+        } else if (advances || status.getAppliedIndex() < status.getCommitIndex()) {
+            workingAt.put(voter, now);
+        }
     }
 
     private void replied(int node, StatusReply status) {

@@ -399,7 +399,7 @@ public final class SessionCore {
             lastNode = leader.node();
         }
         for (int room = pace.room(inFlight); commands && room > 0 && flow.admits(turn); room = pace.room(inFlight)) {
-            delivery.deliver(window.shed(context.now(), room, pace.lastingNanos(), pace.share()));
+            delivery.deliver(window.shed(context.now(), room, answerNanos(), pace.share()));
             CommandWindow.Sending next = window.nextSending(room, context.transfers.bundleBytes());
             if (next == null) {
                 break;
@@ -416,6 +416,15 @@ public final class SessionCore {
             pace.sent();
             leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt)), id(), next.first(), aloneUntil);
         }
+    }
+
+    /**
+     * One slow answer may come from a stall, unless the members were seen working meanwhile. Large commands cannot wait
+     * for a second one: two of their round trips may take the whole timeout.
+     */
+    private long answerNanos() {
+        long latest = context.transfers.latestNanos();
+        return latest > pace.lastingNanos() && router.rollCall.findsBacklog() ? latest : pace.lastingNanos();
     }
 
     private Bundle sign(CommandWindow.Sending next) {
