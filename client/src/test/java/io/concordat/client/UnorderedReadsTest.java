@@ -190,6 +190,46 @@ class UnorderedReadsTest {
         open.forEach(read -> assertRefused(read, "NO_QUORUM"));
     }
 
+    @Test
+    void oneVoterCannotHoldReadsBackWithALargeAnswer() {
+        sentOfBurst(1);
+        answer(4, "x".repeat(3_000_000));
+
+        assertThat(sentOfBurst(10)).isEqualTo(10);
+    }
+
+    @Test
+    void aLargeAnswerOfTwoVotersHoldsReadsBack() {
+        sentOfBurst(1);
+        List.of(3, 4).forEach(node -> answer(node, "x".repeat(1_000_000)));
+
+        assertThat(sentOfBurst(10)).isEqualTo(3);
+    }
+
+    /** Members before release 0.9 close a connection that is full. */
+    @Test
+    void readsTakeTurnsOnlyOnceTwoVotersHaveHadNoRoomForAnswers() {
+        sentOfBurst(1);
+        world.nodes.wires(4).forEach(wire -> wire.cut("BUSY"));
+        world.settle();
+        assertThat(sentOfBurst(10)).isEqualTo(10);
+
+        world.nodes.opens = false;
+        world.nodes.wires(3).forEach(wire -> wire.cut("BUSY"));
+        assertThat(sentOfBurst(0))
+                .as("one of eleven reads, and a probe for the lost voters")
+                .isEqualTo(2);
+    }
+
+    private long sentOfBurst(int reads) {
+        world.nodes.arrived.clear();
+        for (int i = 0; i < reads; i++) {
+            CompletableFuture<Outcome> unused = world.client.query(Bytes.utf8("q"), LONG);
+        }
+        world.settle();
+        return world.nodes.arrived.stream().filter(what -> what.node() == 1).count();
+    }
+
     private CompletableFuture<Outcome> read() {
         world.nodes.arrived.clear();
         CompletableFuture<Outcome> read = world.client.query(Bytes.utf8("q"), LONG);

@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.AnswerRoom;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.ClientDialer;
 import io.concordat.transport.Transport.ClientReceiver;
@@ -237,6 +238,10 @@ public final class InProcessNetwork {
             schedule();
         }
 
+        synchronized boolean offerAnswer(Frame answer) {
+            return AnswerRoom.fits(answer.length(), bytes, bound) && offer(answer);
+        }
+
         /** Frames in flight are dropped. */
         synchronized void close() {
             closed = true;
@@ -318,6 +323,11 @@ public final class InProcessNetwork {
             if (!toClient.offer(frame)) {
                 close("the client does not read");
             }
+        }
+
+        @Override
+        public boolean offer(Frame answer) {
+            return toClient.offerAnswer(answer);
         }
 
         @Override

@@ -111,6 +111,15 @@ public interface Transport extends AutoCloseable {
         /** Never blocks. A client that does not read is disconnected when its outbound bound is reached. */
         void send(Frame frame);
 
+        /**
+         * As {@link #send}, for an answer that the client can ask for again. Returns false and sends nothing if it
+         * would leave too little room for other frames.
+         */
+        default boolean offer(Frame answer) {
+            send(answer);
+            return true;
+        }
+
         void close(String reason);
 
         /**

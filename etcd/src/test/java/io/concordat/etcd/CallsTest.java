@@ -307,10 +307,12 @@ class CallsTest {
         client.put("k", ByteString.EMPTY);
         Exchange<WatchResponse> watch = client.watch(false);
 
-        watch.send(RawClient.create("key: 'k' range_end: 'l' start_revision: 1 prev_kv: true")).next();
+        watch.send(RawClient.create("key: 'k' range_end: 'l' start_revision: 1 prev_kv: true"))
+                .next();
 
         assertThat(Stream.generate(watch::next).limit(5))
-                .extracting(message -> message.getEventsCount() + " up to " + message.getHeader().getRevision())
+                .extracting(message -> message.getEventsCount() + " up to "
+                        + message.getHeader().getRevision())
                 .containsExactly("5 up to 6", "5 up to 11", "2 up to 13", "12 up to 14", "1 up to 15");
     }
 

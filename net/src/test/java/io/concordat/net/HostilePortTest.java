@@ -163,6 +163,29 @@ class HostilePortTest {
     }
 
     @Test
+    void answersToReadsLeaveRoomForTheResultsOfCommands() throws Exception {
+        try (TestCluster cluster = new TestCluster(false, 1)) {
+            NettyTransport transport = started(cluster, Limits.DEFAULTS);
+            try (Socket socket = open(transport.clientAddress())) {
+                socket.getOutputStream().write(wire(clientHello(cluster).toFrame()));
+                ClientConnection client =
+                        (ClientConnection) node.await("client opened").detail();
+                Frame large = Frame.of(Frame.Kind.REPLIES, 0, Bytes.EMPTY, Bytes.wrap(new byte[1 << 20]));
+                int taken = 0;
+                for (int i = 0; i < 100; i++) {
+                    taken += client.offer(large) ? 1 : 0;
+                }
+                for (int i = 0; i < 3; i++) {
+                    client.send(large);
+                }
+
+                assertThat(taken).isBetween(4, 99);
+                assertThat(transport.counters().slowReaders.sum()).isZero();
+            }
+        }
+    }
+
+    @Test
     void aClientCannotSpeakAsANode() throws Exception {
         try (TestCluster cluster = new TestCluster(false, 1)) {
             NettyTransport transport = started(cluster, Limits.DEFAULTS);

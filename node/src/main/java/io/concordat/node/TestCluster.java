@@ -239,7 +239,8 @@ public final class TestCluster implements AutoCloseable {
             }));
             String protocol = ClusterFile.protocolName(ConfigKeys.text(Settings.of(settings), "protocol"));
             Settings withShare = Settings.of(KeyShare.following(settings, Settings.NONE));
-            TestCluster started = new TestCluster(LocalSetup.of(cluster, protocol, MemoryPlan.ofTestCluster(withShare)), program);
+            TestCluster started =
+                    new TestCluster(LocalSetup.of(cluster, protocol, MemoryPlan.ofTestCluster(withShare)), program);
             started.types.addAll(types.keySet());
             try {
                 cluster.members().forEach(member -> started.startNew(member, cluster.key(member)));

@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.services.counter.CounterClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +36,26 @@ class TestClusterTest {
                     .get(20, SECONDS);
             assertThat(last).isEqualTo(new Outcome.Reply(Bytes.utf8("second")));
             assertThatThrownBy(() -> cluster.start(leader)).hasMessageContaining("runs already");
+        }
+    }
+
+    @Test
+    void itTakesTheCommandsOfANewClusterAndManyReadsOfThem() throws Exception {
+        try (TestCluster cluster =
+                TestCluster.raft(1).host("ledger", Tally::new).start()) {
+            assertThat(submit(cluster, "x".repeat(1_500_000))).isEqualTo("1");
+            assertThat(cluster.group("ledger").submit(new byte[2 << 20]).get(20, SECONDS))
+                    .asString()
+                    .contains("limits.command-bytes");
+
+            List<CompletableFuture<Boolean>> reads = Stream.generate(() -> cluster.node(1)
+                            .group("ledger")
+                            .within(Duration.ofSeconds(60))
+                            .query(Bytes.utf8("last"))
+                            .thenApply(Outcome.Reply.class::isInstance))
+                    .limit(40)
+                    .toList();
+            assertThat(reads).allMatch(CompletableFuture::join);
         }
     }
 

@@ -1,9 +1,9 @@
 package io.concordat.simulation;
 
-import io.concordat.memory.internal.MemoryPlan;
-import io.concordat.config.internal.AgreedLimits;
 import io.concordat.api.StateMachine;
 import io.concordat.config.Settings;
+import io.concordat.config.internal.AgreedLimits;
+import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.simulation.SimulationReport.FaultTally;

@@ -8,6 +8,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClusterClient;
 import io.concordat.simulation.internal.clients.EmbeddedMember;
+import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +94,24 @@ class EmbeddedReadsTest {
         own.disk.faults().stallUntil(cluster.now() + 10_000 * MILLI);
         cluster.await(program.submit(Bytes.EMPTY));
         assertAsQuickAsTheLeader(20);
+    }
+
+    @Test
+    void aFollowerAnswersWhileItSyncsAndLosesNoReadWhenThatSyncHangs() {
+        start(0, 20);
+        keepWriting();
+        List<Long> underWrites = reads(40);
+        assertThat(underWrites).allMatch(millis -> millis < 1.75 * roundTrip);
+
+        own.disk.faults().stallUntil(cluster.now() + 10_000 * MILLI);
+
+        assertThat(reads(5)).allMatch(millis -> millis < 5 * roundTrip);
+        assertAsQuickAsTheLeader(20);
+    }
+
+    private void keepWriting() {
+        CompletableFuture<?> unused = program.submit(Bytes.EMPTY);
+        cluster.world.time.after(4 * MILLI, null, Activity.WORKLOAD, this::keepWriting);
     }
 
     @Test

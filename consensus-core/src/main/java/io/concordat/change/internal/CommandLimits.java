@@ -33,7 +33,7 @@ public final class CommandLimits {
 
     private static final int AROUND_REPLIES = 16 << 10;
     /** A reply counts for its connection, its client key and the port; see {@link io.concordat.runtime.Budget}. */
-    private static final int TIMES_OUTBOUND = 3;
+    public static final int TIMES_OUTBOUND = 3;
     /** An incomplete frame counts for its client key and for the port. */
     private static final int TIMES_RECEIVING = 2;
     /** A pending request counts for its client key, its group and the node. */

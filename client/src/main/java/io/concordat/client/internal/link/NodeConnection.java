@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.internal.link.Messages.Answer;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.internal.AnswerRoom;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientDialer;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 public final class NodeConnection implements GroupConnection, ClientDialer.Listener {
     /** The heap that one decoded answer, result or event takes in addition to its bytes. */
     private static final int OVERHEAD = 64;
+
+    /** In place of the answer to a read. The member of the client's own process has no other queue that could fill. */
+    private static final Answer.Failure NO_ROOM = new Answer.Failure(
+            ErrorCode.BUSY.name(), "answers arrive faster than this client can process them", 0, true);
 
     /** Bytes of decoded answers that wait for the loop. */
     private final AtomicLong waiting = new AtomicLong();
@@ -109,8 +114,19 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
             reject(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
             return;
         }
-        long weight = frame.length() + (long) OVERHEAD * received.answer().parts();
-        if (waiting.getAndAdd(weight) > 4L * context.setup.limits().connectionOutboundBytes()) {
+        long bound = 4L * context.setup.limits().connectionOutboundBytes();
+        if (received.answer() instanceof Answer.QueryAnswer read
+                && !AnswerRoom.fits(frame.length(), waiting.get(), bound)) {
+            Answer busy = new Answer.QueryAnswer(read.id(), Bytes.EMPTY, NO_ROOM, read.ordered());
+            passToLoop(new Messages.Received(busy, received.epoch(), received.skipped(), received.share()), 0, bound);
+        } else {
+            passToLoop(received, frame.length(), bound);
+        }
+    }
+
+    private void passToLoop(Messages.Received received, int bytes, long bound) {
+        long weight = bytes + (long) OVERHEAD * received.answer().parts();
+        if (waiting.getAndAdd(weight) > bound) {
             reject(ErrorCode.CONNECTION_LOST, "node " + node + " sends more than this client can process");
             return;
         }

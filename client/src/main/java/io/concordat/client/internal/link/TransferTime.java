@@ -111,7 +111,8 @@ public final class TransferTime {
      * still be refused. So the first bundles are small: many clients may begin at once.
      */
     public long bundleBytes() {
-        return Math.max(LEAST_BUNDLE_BYTES, lastNanos == 0 ? 0 : (long) ((double) lastBytes * attemptNanos / lastNanos));
+        return Math.max(
+                LEAST_BUNDLE_BYTES, lastNanos == 0 ? 0 : (long) ((double) lastBytes * attemptNanos / lastNanos));
     }
 
     /** The time beyond one attempt after which a bundle is sent again. */

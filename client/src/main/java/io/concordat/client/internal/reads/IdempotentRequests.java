@@ -8,7 +8,9 @@ import io.concordat.client.internal.link.Backoff;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.client.internal.link.NodeConnection;
 import io.concordat.client.internal.link.NodeConnections;
+import io.concordat.client.internal.reads.ReadWindow.Place;
 import io.concordat.client.internal.routing.Router;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.WakeUp;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,28 +35,48 @@ public final class IdempotentRequests {
      */
     public static final int ORDERED_AT_ONCE = 128;
 
+    private static final String HELD_TOO_LONG =
+            "the read has waited too long behind other reads of this client; read less at once, or raise the timeout";
+
     private final ClientContext context;
     private final Router router;
     private final NodeConnections connections;
     private final Backoff backoff;
     private final SortedMap<Long, Call> calls = new TreeMap<>();
     private long lastId;
-    private int reserved;
     private int copies;
+    /** How long the last read has taken since it was sent. */
+    private long answerNanos;
+
+    final ExpectedAnswers expected;
     /** By {@link Call#node}, so that a silent node holds up no other. May be too full until the next {@link #pump}. */
     private final Map<Integer, ReadWindow> windows = new TreeMap<>();
 
     private final WakeUp wakeUp;
 
     private static final class Call {
+        final long id;
         final Request request;
         final CompletableFuture<Answer> future;
         final int node;
+        final long beganAt;
+
+        /** Until that has failed, {@link #frame} is its frame. An ordered read costs a signature. */
+        @Nullable
+        FirstAttempt first;
+
         Frame frame;
 
         @Nullable
         GroupConnection asked;
 
+        /** What it has taken in the present window. */
+        @Nullable
+        Place place;
+
+        boolean inFirstAttempt;
+        boolean heldBack;
+        long sentAt;
         long giveUpAt;
         long pausedUntil = Long.MIN_VALUE;
         int refusals;
@@ -61,13 +84,31 @@ public final class IdempotentRequests {
         /** The last answer, if it has asked for a later retry. */
         Answer.@Nullable Failure busy;
 
-        Call(Request request, Frame frame, CompletableFuture<Answer> future) {
+        Call(long id, Request request, @Nullable FirstAttempt first, CompletableFuture<Answer> future, long now) {
+            this.id = id;
             this.request = request;
             this.future = future;
             this.node = request.node;
-            this.frame = frame;
+            this.beganAt = now;
+            this.first = first;
+            this.frame = (first == null ? request.question : first.question).frame(id);
+        }
+
+        boolean isUnderWay() {
+            return asked != null || inFirstAttempt;
+        }
+
+        Place neededPlace() {
+            return new Place(frame.length(), frame.kind() == Frame.Kind.BUNDLE);
         }
     }
+
+    /**
+     * A cheaper way to read, which is tried when the read has its turn. It ends with {@link #firstAttemptEnded}.
+     *
+     * @param begin takes the id of the read, and returns false if this way is closed now
+     */
+    record FirstAttempt(FrameFactory question, LongPredicate begin) {}
 
     /**
      * @param node 0 for the leader
@@ -86,22 +127,27 @@ public final class IdempotentRequests {
         this.router = router;
         this.connections = connections;
         this.backoff = new Backoff(context.setup.timeouts().firstBackoff(), context.random);
+        this.expected = new ExpectedAnswers(context);
         this.wakeUp = new WakeUp(context.loop, context.clock, this::tick);
     }
 
     /** {@code result} fails only with {@link ClientException}. */
     public void ask(Request request, CompletableFuture<Answer> result) {
-        ask(request, result, !request.own);
+        ask(request, null, result, !request.own);
+    }
+
+    void ask(Request request, FirstAttempt first, CompletableFuture<Answer> result) {
+        ask(request, first, result, true);
     }
 
     /** For a read that has passed {@code limits.pending-reads} with an earlier attempt. */
     void askAgain(Request request, CompletableFuture<Answer> result) {
-        ask(request, result, false);
+        ask(request, null, result, false);
     }
 
-    private void ask(Request request, CompletableFuture<Answer> result, boolean limited) {
+    private void ask(Request request, @Nullable FirstAttempt first, CompletableFuture<Answer> result, boolean limited) {
         long id = nextId();
-        Call call = new Call(request, request.question.frame(id), result);
+        Call call = new Call(id, request, first, result, context.now());
         if (context.isRemoved()) {
             fail(call, RemovedGroup.CODE, RemovedGroup.message(context.groupName));
         } else if (context.isClosed()) {
@@ -111,6 +157,9 @@ public final class IdempotentRequests {
         } else if (limited && isFull()) {
             fail(call, ErrorCode.BUSY, unanswered() + " requests are unanswered; see limits.pending-reads");
         } else {
+            if (isRead(call) && !hasReads()) {
+                expected.idle();
+            }
             calls.put(id, call);
             Futures.whenDone(result, () -> {
                 if (result.isCancelled()) {
@@ -131,7 +180,7 @@ public final class IdempotentRequests {
     }
 
     private int unanswered() {
-        return calls.size() + reserved - copies;
+        return calls.size() - copies;
     }
 
     /** A read that is asked of two nodes counts once. */
@@ -139,13 +188,37 @@ public final class IdempotentRequests {
         copies += change;
     }
 
-    /** Counts a read that is tried in another way first. It keeps its place, because it may still come here. */
-    void reserve() {
-        reserved++;
+    /** {@code agreed}: the result, or null if the read needs another attempt. */
+    void firstAttemptEnded(long id, @Nullable Answer agreed) {
+        Call call = calls.get(id);
+        if (call == null || context.isClosed()) {
+            return;
+        }
+        call.inFirstAttempt = false;
+        if (agreed != null) {
+            complete(call, agreed);
+        } else if (!queueIfOverfull(call)) {
+            release(call);
+            skipFirstAttempt(call);
+        }
     }
 
-    void release() {
-        reserved--;
+    private void skipFirstAttempt(Call call) {
+        call.first = null;
+        if (renewFrame(call)) {
+            send(call);
+        }
+    }
+
+    /** Returns false if the call has failed. */
+    private boolean renewFrame(Call call) {
+        call.frame = call.request.question.frame(call.id);
+        if (isTooLong(call)) {
+            remove(call.id);
+            failTooLong(call);
+            return false;
+        }
+        return true;
     }
 
     /** The node would close the connection, which other calls use too. */
@@ -163,16 +236,11 @@ public final class IdempotentRequests {
 
     /** The next {@link #pump} sends again what the group has to answer, in the form that its protocol needs. */
     public void epochBegan() {
-        for (Map.Entry<Long, Call> each : List.copyOf(new TreeMap<>(calls).entrySet())) {
-            Call call = each.getValue();
-            if (call.node == 0) {
-                call.frame = call.request.question.frame(each.getKey());
+        for (Call call : List.copyOf(calls.values())) {
+            if (call.node == 0 && call.first == null) {
                 call.asked = null;
                 call.pausedUntil = Long.MIN_VALUE;
-                if (isTooLong(call)) {
-                    calls.remove(each.getKey());
-                    failTooLong(call);
-                }
+                renewFrame(call);
             }
         }
     }
@@ -198,48 +266,110 @@ public final class IdempotentRequests {
     public void pump() {
         windows.clear();
         for (Call call : calls.values()) {
-            if (call.asked != null && isRead(call)) {
-                window(call).sent(call.frame);
+            call.place = null;
+            if (call.isUnderWay()) {
+                takePlace(call);
             }
         }
         for (Call call : List.copyOf(calls.values())) {
-            if (call.asked == null && call.pausedUntil <= context.now()) {
+            if (!call.isUnderWay()) {
                 send(call);
             }
         }
+    }
+
+    private boolean hasReads() {
+        for (Call call : calls.values()) {
+            if (isRead(call)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isRead(Call call) {
         return call.frame.kind() == Frame.Kind.QUERY || (call.frame.kind() == Frame.Kind.BUNDLE && !call.request.own);
     }
 
-    private ReadWindow window(Call call) {
-        return windows.computeIfAbsent(call.node, node -> new ReadWindow(ORDERED_AT_ONCE, context.setup.limits()));
+    private ReadWindow window(int node) {
+        return windows.computeIfAbsent(
+                node,
+                any -> new ReadWindow(
+                        expected, ORDERED_AT_ONCE, context.setup.limits().connectionOutboundBytes()));
+    }
+
+    /** How much longer than usual an answer may take, behind those that are expected before it. */
+    long transferNanos(int node) {
+        return context.transfers.beforeCopy(window(node).answerBytes() + expected.bytes());
+    }
+
+    private void takePlace(Call call) {
+        if (isRead(call)) {
+            call.place = call.neededPlace();
+            window(call.node).take(call.place);
+        }
+    }
+
+    private void release(Call call) {
+        if (call.place != null && window(call.node).release(call.place)) {
+            router.pumpLater();
+        }
+        call.place = null;
+    }
+
+    /** A read that has failed only because it was sent too early waits for its turn again, without a pause. */
+    private boolean queueIfOverfull(Call call) {
+        if (call.place == null || !window(call.node).isOverfull()) {
+            return false;
+        }
+        call.asked = null;
+        call.heldBack = !window(call.node).admits(call.neededPlace());
+        release(call);
+        return true;
     }
 
     private void remove(long id) {
         Call call = calls.remove(id);
-        if (call != null && call.asked != null && isRead(call) && window(call).ended(call.frame)) {
-            router.pumpLater();
+        if (call != null) {
+            release(call);
         }
     }
 
     private void send(Call call) {
-        if (context.now() < call.pausedUntil) {
+        long now = context.now();
+        if (isRead(call) && !window(call.node).admits(call.neededPlace())) {
+            call.heldBack = true;
+            return;
+        }
+        if (call.heldBack && call.request.deadline - now < Math.min(2 * answerNanos, now - call.beganAt)) {
+            // Under a lasting overload, every read would leave just before its deadline, and be answered for nobody.
+            remove(call.id);
+            fail(call, ErrorCode.BUSY, HELD_TOO_LONG);
+            return;
+        }
+        call.heldBack = false;
+        call.sentAt = now;
+        if (now < call.pausedUntil) {
+            takePlace(call); // a later read would be refused as well
             wakeUp.by(call.pausedUntil);
-            return;
+        } else if (call.first == null) {
+            transmit(call);
+        } else if (call.first.begin.test(call.id)) {
+            call.inFirstAttempt = true;
+            takePlace(call);
+        } else {
+            skipFirstAttempt(call);
         }
-        if (isRead(call) && !window(call).admits()) {
-            return;
-        }
+    }
+
+    private void transmit(Call call) {
         GroupConnection to = call.node == 0 ? router.toGroup() : connections.to(call.node);
         if (to != null) {
-            if (isRead(call)) {
-                window(call).sent(call.frame);
-            }
             call.asked = to;
-            call.giveUpAt = context.now()
-                    + context.setup.timeouts().attempt() * CommandLimits.timeoutFactor(call.frame.length());
+            call.giveUpAt = call.sentAt
+                    + context.setup.timeouts().attempt() * CommandLimits.timeoutFactor(call.frame.length())
+                    + transferNanos(call.node);
+            takePlace(call);
             to.send(call.frame);
             if (call.node == 0) {
                 wakeUp.by(call.giveUpAt);
@@ -261,6 +391,9 @@ public final class IdempotentRequests {
             return;
         }
         Answer.Failure failure = failureOf(answer);
+        if (failure != null && failure.isBusy() && call.asked == from && queueIfOverfull(call)) {
+            return;
+        }
         if (failure != null && !(call.request.own && call.node != 0)) {
             if (!failure.none() && retry(call, from, failure)) {
                 return;
@@ -270,7 +403,18 @@ public final class IdempotentRequests {
                 router.rollCall.answered();
             }
         }
-        remove(id);
+        if (answer instanceof Answer.QueryAnswer read && read.failure().none()) {
+            expected.add(read.bytes().length());
+        }
+        complete(call, answer);
+    }
+
+    private void complete(Call call, Answer answer) {
+        if (call.place != null && answer.refusal() == null) {
+            answerNanos = context.now() - call.sentAt;
+            context.flow.succeeded();
+        }
+        remove(call.id);
         if (call.request.own && isRead(call)) {
             call.future.complete(answer); // a further task would wake the loop's thread for each read
         } else {
@@ -306,6 +450,7 @@ public final class IdempotentRequests {
         if (call.asked == from && failure.isBusy()) {
             // The node leads but is busy. Another node would redirect the client back to it.
             call.asked = null;
+            release(call);
             int counted = context.flow.busy(call.refusals + 1);
             if (counted != Integer.MAX_VALUE) {
                 call.refusals = counted;
@@ -331,13 +476,15 @@ public final class IdempotentRequests {
         return true;
     }
 
-    public void lost(int node, GroupConnection connection, ErrorCode code, String message) {
+    public void lost(int node, NodeConnection connection, ErrorCode code, String message) {
+        boolean overflow = code == ErrorCode.BUSY && connection.wasOpened() && expected.overflowedAt(node);
         for (Iterator<Call> all = calls.values().iterator(); all.hasNext(); ) {
             Call call = all.next();
             if (call.node == node) {
                 all.remove();
                 fail(call, code, message);
-            } else if (call.asked == connection) {
+            } else if (call.asked == connection
+                    || (overflow && call.frame.kind() == Frame.Kind.BUNDLE && isRead(call))) {
                 call.asked = null;
             }
         }
@@ -376,6 +523,9 @@ public final class IdempotentRequests {
         if (noEffect && busy != null) {
             code = ErrorCode.BUSY;
             why = busy.text();
+        } else if (call.heldBack && (!router.rollCall.isSilent() || router.rollCall.findsBacklog())) {
+            code = ErrorCode.BUSY;
+            why = HELD_TOO_LONG;
         } else if (noEffect && call.node == 0 && context.errors.busy()) {
             code = ErrorCode.BUSY;
             why = "the connection was refused";

@@ -47,6 +47,11 @@ final class ReadTally {
         return VouchedIndex.of(claims, (claims.size() + 1) / 2).orElseThrow();
     }
 
+    /** Whether so many answers are equal that one of them is from a correct voter. */
+    boolean isVouched() {
+        return mostEqual >= (quorum + 1) / 2;
+    }
+
     void refused(int voter) {
         missing.remove(voter);
     }

@@ -1,43 +1,73 @@
 package io.concordat.client.internal.reads;
 
-import io.concordat.config.Limits;
-import io.concordat.transport.Frame;
+import io.concordat.runtime.internal.AnswerRoom;
 
 /**
- * Bounds the reads in flight. A connection closes if too much waits to be sent, and the same reads would then close the
- * next one. Confined to the client's loop.
+ * Bounds the reads in flight to the group or to one node, by the bytes of their requests and expected answers. Once it
+ * has held back a read it admits no other, so none overtakes. When it is half empty, its owner replaces it, and fills
+ * the new one with the oldest reads. Confined to the client's loop.
  */
 final class ReadWindow {
-    /** Commands and other groups use the connection too. */
-    private static final int SHARES = 4;
+    /** Requests get half the room of answers, because too many of them close the connection. */
+    private static final int REQUEST_WEIGHT = 2;
 
+    private final ExpectedAnswers answers;
     private final int mostOrdered;
-    private final long mostBytes;
+    private final long connectionBytes;
+    private int reads;
     private int ordered;
-    private long bytes;
+    private long requestBytes;
     private boolean awaited;
+    private boolean awaitedByOrdered;
 
-    ReadWindow(int mostOrdered, Limits limits) {
+    /** What one read takes. {@code ordered}: it passes through a PBFT log. */
+    record Place(int requestBytes, boolean ordered) {}
+
+    ReadWindow(ExpectedAnswers answers, int mostOrdered, long connectionBytes) {
+        this.answers = answers;
         this.mostOrdered = mostOrdered;
-        this.mostBytes = limits.connectionOutboundBytes() / SHARES;
+        this.connectionBytes = connectionBytes;
     }
 
-    /** Whether another read of any size may be sent. If not, {@link #ended} tells when to ask again. */
-    boolean admits() {
-        boolean room = ordered < mostOrdered && bytes < mostBytes;
-        awaited |= !room;
-        return room;
+    /** Whether another read may be sent. If not, {@link #release} tells when to ask again. */
+    boolean admits(Place place) {
+        awaited |= !hasRoomAfter(bytes());
+        awaitedByOrdered |= place.ordered && ordered >= mostOrdered;
+        if (awaited) {
+            answers.keep();
+        }
+        return !awaited && !(place.ordered && awaitedByOrdered);
     }
 
-    void sent(Frame read) {
-        ordered += read.kind() == Frame.Kind.BUNDLE ? 1 : 0;
-        bytes += read.length();
+    /** Whether more reads were sent than the size of their answers now allows. */
+    boolean isOverfull() {
+        return reads > 0 && !hasRoomAfter((reads - 1) * answers.bytes());
+    }
+
+    long answerBytes() {
+        return reads * answers.bytes();
+    }
+
+    void take(Place place) {
+        reads++;
+        ordered += place.ordered ? 1 : 0;
+        requestBytes += place.requestBytes;
     }
 
     /** Returns whether it is time to send the reads that wait. */
-    boolean ended(Frame read) {
-        ordered -= read.kind() == Frame.Kind.BUNDLE ? 1 : 0;
-        bytes -= read.length();
-        return awaited && ordered <= mostOrdered / 2 && bytes <= mostBytes / 2;
+    boolean release(Place place) {
+        reads--;
+        ordered -= place.ordered ? 1 : 0;
+        requestBytes -= place.requestBytes;
+        return awaited ? bytes() <= connectionBytes / 4 : awaitedByOrdered && ordered <= mostOrdered / 2;
+    }
+
+    /** In the fuller direction. */
+    private long bytes() {
+        return Math.max(REQUEST_WEIGHT * requestBytes, answerBytes());
+    }
+
+    private boolean hasRoomAfter(long bytes) {
+        return AnswerRoom.fits(answers.bytes(), bytes, connectionBytes);
     }
 }

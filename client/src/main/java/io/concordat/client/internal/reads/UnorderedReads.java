@@ -7,6 +7,8 @@ import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.Messages;
 import io.concordat.client.internal.link.Messages.Answer;
 import io.concordat.client.internal.link.NodeConnections;
+import io.concordat.client.internal.reads.IdempotentRequests.FirstAttempt;
+import io.concordat.client.internal.reads.IdempotentRequests.FrameFactory;
 import io.concordat.client.internal.reads.IdempotentRequests.Request;
 import io.concordat.client.internal.routing.Router;
 import io.concordat.config.internal.FaultModel;
@@ -18,7 +20,6 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The first attempt of a read under PBFT: every voter answers from its state, and equal answers of a quorum are the
@@ -48,15 +49,15 @@ public final class UnorderedReads {
     private long probeAt = Long.MIN_VALUE;
 
     private static final class Read {
-        final Request request;
-        final CompletableFuture<Answer> result;
+        /** Its id in {@link IdempotentRequests}. Each attempt has another one, so that no late answer counts. */
+        final long call;
+
         final ReadTally tally;
         final long sentAt;
         long giveUpAt;
 
-        Read(Request request, CompletableFuture<Answer> result, ReadTally tally, long sentAt) {
-            this.request = request;
-            this.result = result;
+        Read(long call, ReadTally tally, long sentAt) {
+            this.call = call;
             this.tally = tally;
             this.sentAt = sentAt;
         }
@@ -74,41 +75,49 @@ public final class UnorderedReads {
 
     /** {@code request}: the same read for {@link IdempotentRequests}. */
     public void ask(Bytes query, Request request, CompletableFuture<Answer> result) {
+        if (context.setup.replies().everyMember()) {
+            long deadline = request.deadline();
+            FrameFactory question =
+                    id -> Messages.unordered(context.setup.group(), id, query, context.timeoutMillis(deadline));
+            ordered.ask(request, new FirstAttempt(question, call -> begin(call, question, deadline)), result);
+        } else {
+            ordered.ask(request, result);
+        }
+    }
+
+    private boolean begin(long call, FrameFactory question, long deadline) {
         ClientSetup setup = context.setup;
         long now = context.now();
-        if (!setup.replies().everyMember() || context.isClosed() || ordered.isFull()) {
-            ordered.ask(request, result);
-            return;
+        if (!setup.replies().everyMember()) {
+            return false; // the protocol has changed while the read waited
         }
         GroupConnection voters = router.toGroup();
         if (voters == null || now >= orderAt) {
             orderAt = now + ORDERED_EVERY_NANOS;
-            ordered.ask(request, result);
-            return;
+            return false;
         }
         ReadTally tally = new ReadTally(
                 setup.nodes(), FaultModel.BYZANTINE.quorum(setup.nodes().size()));
         setup.nodes().stream().filter(node -> !connections.isOpen(node)).forEach(tally::refused);
         if (tally.canAgreeWithout(absent)) {
-            Read read = new Read(request, result, tally, now);
+            Read read = new Read(call, tally, now);
             // Half of the caller's time is left for the ordered read.
-            read.giveUpAt = now + Math.min(patience, (request.deadline() - now) / 2);
-            open.put(send(voters, query, request), read);
-            ordered.reserve();
+            read.giveUpAt = now + Math.min(patience + ordered.transferNanos(0), (deadline - now) / 2);
+            open.put(send(voters, question), read);
             wakeUp.by(read.giveUpAt);
-            return;
+            return true;
         }
         if (now >= probeAt) {
             // Its answers only show which voters are back.
             probeAt = now + setup.timeouts().suspicion();
-            send(voters, query, request);
+            send(voters, question);
         }
-        ordered.ask(request, result);
+        return false;
     }
 
-    private long send(GroupConnection voters, Bytes query, Request request) {
+    private long send(GroupConnection voters, FrameFactory question) {
         long id = ordered.nextId();
-        voters.send(Messages.unordered(context.setup.group(), id, query, context.timeoutMillis(request.deadline())));
+        voters.send(question.frame(id));
         return id;
     }
 
@@ -126,10 +135,15 @@ public final class UnorderedReads {
             return false;
         }
         boolean heardBefore = read.tally.heardQuorum();
+        boolean vouchedBefore = read.tally.isVouched();
         if (!served) {
             read.tally.refused(voter);
         }
         boolean agreed = served && read.tally.answered(voter, answer.bytes(), answer.position());
+        if (!vouchedBefore && read.tally.isVouched()) {
+            // The refusals of the fastest voters may arrive before any read has its quorum.
+            ordered.expected.add(answer.bytes().length());
+        }
         if (!heardBefore && read.tally.heardQuorum()) {
             long took = context.now() - read.sentAt;
             bePatientFor(2 * took);
@@ -138,8 +152,8 @@ public final class UnorderedReads {
         }
         if (agreed) {
             context.answeredAt(read.tally.position());
-            remove(answer.id());
-            context.deliver(read.result, () -> read.result.complete(answer));
+            open.remove(answer.id());
+            ordered.firstAttemptEnded(read.call, answer);
         } else if (read.tally.canAgreeWithout(absent)) {
             wakeUp.by(read.giveUpAt);
         } else {
@@ -191,17 +205,9 @@ public final class UnorderedReads {
     }
 
     private void order(long id) {
-        Read read = remove(id);
-        if (read != null && !read.result.isDone()) {
-            ordered.ask(read.request, read.result);
-        }
-    }
-
-    private @Nullable Read remove(long id) {
         Read read = open.remove(id);
         if (read != null) {
-            ordered.release();
+            ordered.firstAttemptEnded(read.call, null);
         }
-        return read;
     }
 }

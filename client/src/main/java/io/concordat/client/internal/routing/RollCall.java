@@ -220,7 +220,10 @@ public final class RollCall {
     private void noteWork(int voter, StatusReply status) {
         long now = context.now();
         Commit before = commits.put(voter, new Commit(status.getTerm(), status.getCommitIndex(), now));
-        boolean advances = before != null && before.term == status.getTerm() && now - before.at <= RECENT_NANOS && before.index < status.getCommitIndex();
+        boolean advances = before != null
+                && before.term == status.getTerm()
+                && now - before.at <= RECENT_NANOS
+                && before.index < status.getCommitIndex();
         if (status.containsConditions(Condition.NO_QUORUM) || status.containsConditions(Condition.FAILED)) {
             workingAt.remove(voter);
         } else if (advances || status.getAppliedIndex() < status.getCommitIndex()) {

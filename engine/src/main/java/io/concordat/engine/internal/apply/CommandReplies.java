@@ -91,7 +91,12 @@ final class CommandReplies {
             return;
         }
         for (BundleResult part : result.parts(mostBytes)) {
-            send(route, frames.replies(part, index, role.get().leader()));
+            Frame reply = frames.replies(part, index, role.get().leader());
+            if (part.kind() != Bundle.Kind.QUERY) {
+                send(route, reply);
+            } else if (!ClientFrames.sendIfRoom(route.connection(), reply)) {
+                send(route, frames.noAnswer(part, ClientFrames.NO_ROOM_FOR_ANSWER));
+            }
         }
         if (sendsEvents() && result.error() == null) {
             greet(route, result.session(), machine);

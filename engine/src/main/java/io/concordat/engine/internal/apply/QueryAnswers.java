@@ -113,9 +113,12 @@ final class QueryAnswers {
             reply = noAnswer(query, ErrorCode.INTERNAL, String.valueOf(e.getMessage()));
         }
         long took = clock.monotonicNanos() - began;
-        slowQueries.took(query, took);
         query.took(took);
-        query.answer(reply);
+        if (query.answer(reply)) {
+            slowQueries.took(query, took);
+        } else {
+            query.from().send(frames.noAnswer(query.id(), ClientFrames.NO_ROOM_FOR_ANSWER));
+        }
     }
 
     private Frame noAnswer(PendingReads.Read query, ErrorCode code, String why) {

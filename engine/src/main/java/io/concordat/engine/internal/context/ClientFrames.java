@@ -14,6 +14,7 @@ import io.concordat.engine.internal.execution.Sessions.SessionEvents;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.transport.Frame;
+import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.wire.ClientWire;
 import io.concordat.transport.wire.ClientWire.AdminReply;
 import io.concordat.transport.wire.ClientWire.Events;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The frames that one group sends to clients in one epoch. Thread-safe. */
 public final class ClientFrames {
+    /** In place of an answer that {@link #sendIfRoom} has not sent. Thousands of these must fit. */
+    public static final Refusal NO_ROOM_FOR_ANSWER = new Refusal(ErrorCode.BUSY, "too many answers wait to be sent");
+
     private final int group;
     private final long epoch;
     private final Supplier<@Nullable Configuration> newest;
@@ -145,6 +149,24 @@ public final class ClientFrames {
         QueryReply header = queryHeader(id, epoch).setIndex(index).build();
 
         return Frame.of(Frame.Kind.QUERY_REPLY, group, bytes(header), answer);
+    }
+
+    /** Returns whether the answer to a read was sent. It always is if a refusal would be no shorter. */
+    public static boolean sendIfRoom(ClientConnection to, Frame answer) {
+        if (answer.payloadLength() > NO_ROOM_FOR_ANSWER.message().length()) {
+            return to.offer(answer);
+        }
+        to.send(answer);
+        return true;
+    }
+
+    /** For a query that was ordered in the log. */
+    public Frame noAnswer(BundleResult query, Refusal why) {
+        Replies header = header(query.session(), query.kind(), refusingIn)
+                .setError(why.error().name())
+                .setMessage(why.message())
+                .build();
+        return Frame.of(Frame.Kind.REPLIES, group, bytes(header), Bytes.EMPTY);
     }
 
     public Frame noAnswer(long id, Refusal why) {

@@ -63,11 +63,11 @@ public final class PendingReads {
             share.whole.queried(nanos);
         }
 
-        /** Sends the reply and returns what admission took from the client's share. Any thread. */
-        public void answer(Frame reply) {
+        /** Gives back what admission took from the client's share, and returns whether the reply had room. Any thread. */
+        public boolean answer(Frame reply) {
             share.reads.giveBack(1);
             share.pending.giveBack(query.length());
-            from.send(reply);
+            return ClientFrames.sendIfRoom(from, reply);
         }
     }
 

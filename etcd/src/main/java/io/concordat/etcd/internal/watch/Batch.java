@@ -1,10 +1,10 @@
 package io.concordat.etcd.internal.watch;
 
-import io.concordat.etcd.internal.state.Requests;
 import io.concordat.etcd.internal.answer.Cursor;
 import io.concordat.etcd.internal.state.History;
 import io.concordat.etcd.internal.state.History.Placed;
 import io.concordat.etcd.internal.state.Place;
+import io.concordat.etcd.internal.state.Requests;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.concordat.etcd.internal.watch;
 
-import io.concordat.etcd.internal.state.Place;
 import io.concordat.bytes.Bytes;
 import io.concordat.etcd.internal.state.KeyRange;
+import io.concordat.etcd.internal.state.Place;
 import io.concordat.etcd.internal.state.StoreView;
 import io.concordat.etcd.internal.state.StoredEvent;
 import io.concordat.etcd.internal.wire.Watch.WatchCreateRequest;
@@ -72,7 +72,8 @@ final class Watcher {
     /** About what {@code event} takes in its message. */
     int bytesOf(StoredEvent event, StoreView view) {
         StoredEvent previous = previous(event, view);
-        return event.encoded().length() + (previous == null ? 0 : previous.encoded().length());
+        return event.encoded().length()
+                + (previous == null ? 0 : previous.encoded().length());
     }
 
     /** The first revision that it still needs. */

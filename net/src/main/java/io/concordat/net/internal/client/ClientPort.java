@@ -17,6 +17,7 @@ import io.concordat.net.internal.trust.Hello;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.AnswerRoom;
 import io.concordat.runtime.internal.DescriptorBudget;
 import io.concordat.runtime.internal.PortBudget;
 import io.concordat.transport.Frame;
@@ -235,6 +236,7 @@ public final class ClientPort implements PortRole {
         private final Bytes key;
         private final Hello hello;
         private final OutboundQueue outbound;
+        private final Budget unsent;
         private final WireCounters counters;
         private volatile boolean closing;
         private boolean reported;
@@ -246,6 +248,7 @@ public final class ClientPort implements PortRole {
             this.key = key;
             this.hello = hello;
             this.outbound = new OutboundQueue(channel, () -> endpoint.limits().connectionOutboundBytes(), part);
+            this.unsent = part;
             this.counters = endpoint.counters();
         }
 
@@ -270,6 +273,19 @@ public final class ClientPort implements PortRole {
                     dismiss(NO_ROOM_FOR_REPLIES);
                 }
             }
+        }
+
+        /** Many connections together must leave room too, in the budgets of their key and of the port. */
+        @Override
+        public boolean offer(Frame answer) {
+            port.fitBudgets();
+            Limits limits = port.endpoint.limits();
+            long length = answer.length();
+            return !closing
+                    && length <= limits.peerFrameBytes()
+                    && AnswerRoom.fits(length, unsent.taken(), limits.connectionOutboundBytes())
+                    && unsent.left() - CommandLimits.TIMES_OUTBOUND * length >= port.outbound.taken() / 2
+                    && outbound.offer(answer);
         }
 
         @Override

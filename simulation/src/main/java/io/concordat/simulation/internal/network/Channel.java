@@ -1,6 +1,7 @@
 package io.concordat.simulation.internal.network;
 
 import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.runtime.internal.AnswerRoom;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.ProcessCpu.Work;
 import io.concordat.simulation.internal.time.VirtualTime;
@@ -99,6 +100,11 @@ final class Channel implements Uplink.Sender {
             sendUnsent();
         }
         return true;
+    }
+
+    /** {@code ahead}: the bytes that are about to be sent before it. */
+    boolean hasRoomFor(Frame answer, long ahead) {
+        return AnswerRoom.fits(answer.length(), ahead + bytesInFlight + bytesUnsent, maxBytes);
     }
 
     /** As TCP does: a connection that outlasts a partition has no gap, and no frame overtakes one that is stuck. */

@@ -129,6 +129,8 @@ final class ClientLink {
     }
 
     private final class NodeSide implements ClientConnection {
+        private long bytesInOutbox;
+
         @Override
         public Bytes clientKey() {
             return client.key;
@@ -143,11 +145,18 @@ final class ClientLink {
         public void send(Frame frame) {
             node.incarnation.effect();
             node.incarnation.cpu().charge(Work.BYTE, frame.length());
+            bytesInOutbox += frame.length();
             outbox.execute(() -> {
+                bytesInOutbox -= frame.length();
                 if (!toClient.send(frame, false)) {
                     ClientLink.this.close("the client does not read");
                 }
             });
+        }
+
+        @Override
+        public boolean offer(Frame answer) {
+            return toClient.hasRoomFor(answer, bytesInOutbox) && ClientConnection.super.offer(answer);
         }
 
         @Override

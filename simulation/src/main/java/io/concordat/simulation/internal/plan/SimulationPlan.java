@@ -1,7 +1,7 @@
 package io.concordat.simulation.internal.plan;
 
-import io.concordat.config.Limits;
 import io.concordat.api.StateMachine;
+import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.simulation.ByzantineBehaviour;
