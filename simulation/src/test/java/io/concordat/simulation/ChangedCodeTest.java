@@ -202,7 +202,7 @@ class ChangedCodeTest {
         cluster.members.forEach(this::stop);
         deterministic = true;
         deploy(false);
-        allReport("restart the members");
+        allReport("restart the ones that you trust");
         cluster.pass(1_500);
 
         cluster.members.forEach(this::stop);
