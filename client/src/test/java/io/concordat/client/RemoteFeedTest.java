@@ -110,6 +110,18 @@ class RemoteFeedTest {
     }
 
     @Test
+    void anOutageLongAgoDoesNotCountAsAReplacement() {
+        nodes = new ChangingNodes("raft", 3);
+        replaceClusterExceptAt(2, 3);
+        ClusterClient client = nodes.client();
+        for (int outage = 0; outage < 2; outage++) {
+            CompletableFuture<Outcome> call = client.query(Bytes.EMPTY, Duration.ofSeconds(2));
+            nodes.run(Duration.ofSeconds(20));
+            assertThat(call.getNow(null)).asString().contains("NO_QUORUM");
+        }
+    }
+
+    @Test
     void underPbftOneMemberCannotDeclareTheClusterReplaced() {
         replaceClusterExceptAt(2, 3, 4);
         Subscription subscription = listen();

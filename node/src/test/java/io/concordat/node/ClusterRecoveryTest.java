@@ -19,6 +19,8 @@ import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
 import io.concordat.node.internal.restore.MemberLogs;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.ConcordatClient;
+import io.concordat.services.lock.LockRequest;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;
@@ -34,6 +36,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -86,6 +90,28 @@ class ClusterRecoveryTest {
                                 stranger.entry().peerPort() + 4,
                                 stranger.entry().peerPort() + 5));
                 assertThat(added.node()).as("no number of an old member").isEqualTo(nodes + 1);
+            }
+        }
+    }
+
+    @Test
+    @Tag("nightly")
+    void aListenerAndAWaiterOfTheOldClusterAreToldToReconnect() throws Exception {
+        try (TicketCluster cluster =
+                        TicketCluster.init(home.resolve("c"), "raft", 3).startAll();
+                ConcordatClient old = cluster.connect(cluster.directory.resolve(ClientFile.NAME))) {
+            cluster.fence("held");
+            CompletableFuture<?> waiter = old.locks().acquireAsync(LockRequest.exclusive("held"));
+            CompletableFuture<?> listener =
+                    old.group("tickets").listen(0, changes -> {}).ended();
+            TicketCluster.add(old.group("main"), 1);
+            List.of(3, 2, 1).forEach(cluster::stop);
+
+            recovery(cluster.home(1)).run();
+            cluster.startAll();
+
+            for (CompletableFuture<?> waiting : List.of(listener, waiter)) {
+                assertThatThrownBy(() -> waiting.get(60, TimeUnit.SECONDS)).hasMessageContaining("new cluster.toml");
             }
         }
     }

@@ -65,6 +65,10 @@ public final class PartialFile implements Closeable {
         try (FileChannel channel = open(access)) {
             unpublished = true;
             Owner.inherit(partial);
+            if (access == Access.USUAL) {
+                // Root may own the top of a volume, and its umask may hide the new file from the owner of the old one.
+                Owner.of(file).give(partial);
+            }
             content.writeTo(Channels.newOutputStream(channel));
             PortableFiles.sync(channel, file);
         }

@@ -3,6 +3,7 @@ package io.concordat.services.lock;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.services.internal.NameLimit;
 import io.concordat.services.lock.LockMessages.LockCommand;
@@ -255,7 +256,7 @@ final class Acquisition {
     }
 
     private void sessionLost() {
-        fail(ErrorCode.SESSION_UNKNOWN, "the owner's session has ended");
+        fail(ErrorCode.SESSION_UNKNOWN, Advice.with("the owner's session has ended", session.adviceAfterEnd()));
     }
 
     private void fail(ErrorCode code, String message) {

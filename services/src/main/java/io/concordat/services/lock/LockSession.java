@@ -58,6 +58,7 @@ final class LockSession implements ClientSession.Listener, Waiting {
     private long lastsUntil = Long.MIN_VALUE;
 
     private volatile boolean ended;
+    private volatile boolean refused;
 
     record Holding(Bytes name, Bytes label) {}
 
@@ -287,7 +288,16 @@ final class LockSession implements ClientSession.Listener, Waiting {
 
     @Override
     public void lost(String code) {
+        refused = code.equals(ErrorCode.WRONG_IDENTITY.name()) || code.equals(ErrorCode.WRONG_CLUSTER.name());
         CompletableFuture<Void> unused = end();
+    }
+
+    /** What a waiter can do after this session has ended; empty if it may simply try again. */
+    String adviceAfterEnd() {
+        return refused
+                ? "The members refuse this client. Check its key; after a restore or a recovery, connect again with"
+                        + " the new cluster.toml."
+                : "";
     }
 
     /** Loses all locks and ends all waits. Completes when the listeners have returned. */

@@ -95,6 +95,10 @@ public final class ConnectionErrors {
         if (!voters.contains(node)) {
             return;
         }
+        if (recent().isEmpty()) {
+            // The members may have returned while this client dialled nobody.
+            seemsReplacedSince = null;
+        }
         Failure before = recent().get(node);
         // A node with too many clients also cuts handshakes short. That must not hide the limit that it has named.
         if (before == null || before.code != ErrorCode.BUSY || code != ErrorCode.CONNECTION_LOST) {

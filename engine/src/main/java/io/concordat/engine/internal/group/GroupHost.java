@@ -253,7 +253,7 @@ public final class GroupHost {
                 && !parts.conditions.holds(Condition.REMOVED)) {
             LOG.warn(
                     "group {}: node {} was removed from the cluster. Stop this node when the command that"
-                            + " removes it has returned. To use its machine again, empty the node's directory. Then"
+                            + " removes it has returned. To use its machine again, move the node's files aside. Then"
                             + " start the node with its peers and secret, or use `concordat member add` and"
                             + " `concordat join`",
                     parts.name,
