@@ -46,11 +46,6 @@ final class FileSlots implements SlotFile {
         return new FileSlots(channel, syncing, sync, SlotIdentity.of(file, channel));
     }
 
-    /** Read-only slots have no file id: reading a copy is always safe. */
-    static FileSlots openReadOnly(Path file) throws IOException {
-        return new FileSlots(FileChannel.open(file, StandardOpenOption.READ), Runnable::run, false, SlotIdentity.NONE);
-    }
-
     @Override
     public long fileId() {
         return identity.id();

@@ -5,8 +5,12 @@ import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.NativeCache;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URL;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,6 +42,69 @@ public final class NativeLibrary {
         if (fromLibraryPath) {
             requireSameVersion(
                     RocksDB.rocksdbVersion().toString(), String.valueOf(RocksDB.class.getResource("RocksDB.class")));
+        }
+    }
+
+    /**
+     * As {@link #load}, without writing to {@code data}. Where no other place works, as in a container with a read-only
+     * root, the node has left its library there.
+     */
+    static synchronized void loadForReading(Path data) throws StorageException {
+        try {
+            load(null);
+        } catch (StorageException failure) {
+            try {
+                Path left = fromLibraryPath ? null : leftByNode(data);
+                if (left != null) {
+                    RocksDB.loadLibrary(List.of(left.toRealPath().toString()));
+                    return;
+                }
+            } catch (IOException | UnsatisfiedLinkError e) {
+                failure.addSuppressed(e);
+            }
+            throw failure;
+        }
+    }
+
+    /**
+     * A directory of this user that holds exactly this program's library; null if there is none. The data may be a copy
+     * from another party, so a checksum is not enough, and RocksDB would also load other libraries from that directory.
+     */
+    static @Nullable Path leftByNode(Path data) throws IOException {
+        // A recovery moves the old data into a folder of the member, and the library stays with the new data.
+        Path ofSuccessor = data.resolve("../..").resolve(String.valueOf(data.getFileName()));
+        Path own = leftIn(data);
+        return own == null && Files.isDirectory(ofSuccessor) ? leftIn(ofSuccessor) : own;
+    }
+
+    private static @Nullable Path leftIn(Path data) throws IOException {
+        try (DirectoryStream<Path> caches = Files.newDirectoryStream(data, NativeCache.IN_VOLUME + "*")) {
+            for (Path cache : caches) {
+                for (Path directory : isOwn(cache) ? Volume.list(cache) : List.<Path>of()) {
+                    Path library = directory.resolve(Environment.getJniLibraryFileName(LOOKED_FOR));
+                    if (isOwn(directory)
+                            && isOwn(library)
+                            && Volume.list(directory).size() == 1
+                            && isBundled(library)) {
+                        return directory;
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Linux names the user without a write, even if it has only a number. */
+    private static boolean isOwn(Path path) throws IOException {
+        return Files.exists(path)
+                && !Files.isSymbolicLink(path)
+                && Files.getOwner(path).equals(Files.getOwner(Path.of("/proc/self")));
+    }
+
+    private static boolean isBundled(Path library) throws IOException {
+        try (InputStream in = bundled().openStream()) {
+            byte[] expected = in.readAllBytes();
+            return Files.size(library) == expected.length && Arrays.equals(expected, Files.readAllBytes(library));
         }
     }
 
@@ -86,12 +153,16 @@ public final class NativeLibrary {
 
     /** The directory in {@code cache} that holds the library, intact. */
     static Path unpacked(NativeCache cache) throws IOException {
+        return DurableFiles.parentOf(
+                cache.unpacked("rocksdb", bundled(), Environment.getJniLibraryFileName(LOOKED_FOR)));
+    }
+
+    private static URL bundled() throws IOException {
         String name = Environment.getJniLibraryFileName("rocksdb");
         URL resource = RocksDB.class.getClassLoader().getResource(name);
         if (resource == null) {
             throw new IOException("this platform has no " + name);
         }
-        return DurableFiles.parentOf(
-                cache.unpacked("rocksdb", resource, Environment.getJniLibraryFileName(LOOKED_FOR)));
+        return resource;
     }
 }

@@ -86,7 +86,7 @@ public final class OfflineVerify {
         Seal.Mismatch broken = sealed ? Seal.verify(directory) : null;
         boolean segments = LogStore.of(directory) == LogStore.SEGMENTS;
         if (!segments) {
-            NativeLibrary.load(null);
+            NativeLibrary.loadForReading(directory);
         }
         if (!segments && (!sealed || broken != null)) {
             checkRocksFiles();

@@ -82,10 +82,10 @@ final class RocksStore implements FileLog {
         }
     }
 
-    /** Opens without changing a byte; RocksDB's own log goes to {@code logs}. */
-    static RocksStore openReadOnly(Path directory, Path logs) throws StorageException {
-        NativeLibrary.load(null);
-        return open(RocksTuning.reading(logs), directory, false);
+    /** Opens without changing a byte. */
+    static RocksStore openReadOnly(Path directory) throws StorageException {
+        NativeLibrary.loadForReading(DurableFiles.parentOf(directory));
+        return open(RocksTuning.reading(), directory, false);
     }
 
     private static StorageException unopened(Path directory, Exception e) {
@@ -306,17 +306,17 @@ final class RocksStore implements FileLog {
 
         /** For writing, with RocksDB's own log beside the data. */
         static RocksTuning writing() {
-            return new RocksTuning(null);
+            return new RocksTuning(false);
         }
 
-        /** For reading only; RocksDB's own log goes to {@code logs}. */
-        static RocksTuning reading(Path logs) {
-            return new RocksTuning(logs);
+        /** For reading only; RocksDB then writes no log of its own. */
+        static RocksTuning reading() {
+            return new RocksTuning(true);
         }
 
-        private RocksTuning(@Nullable Path logs) {
-            readOnly = logs != null;
-            options.setCreateIfMissing(logs == null)
+        private RocksTuning(boolean readOnly) {
+            this.readOnly = readOnly;
+            options.setCreateIfMissing(!readOnly)
                     // The default mode silently drops everything after one flipped bit; this one refuses (measured).
                     .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
                     // A recycled file has old records behind a torn end, which this mode reports as corruption.
@@ -346,10 +346,10 @@ final class RocksStore implements FileLog {
                     .setTableFormatConfig(new BlockBasedTableConfig()
                             .setFormatVersion(TABLE_FORMAT)
                             .setBlockCache(cache));
-            if (logs != null) {
+            if (readOnly) {
                 // Without a limit, RocksDB opens a fully compacted store in a mode whose get misses every value in a
                 // blob file (facebook/rocksdb#12503).
-                options.setDbLogDir(logs.toString()).setMaxOpenFiles(OPEN_FILES_FOR_READING);
+                options.setMaxOpenFiles(OPEN_FILES_FOR_READING);
             }
         }
 

@@ -8,6 +8,8 @@ import io.concordat.runtime.internal.NativeCache;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
@@ -33,6 +35,26 @@ class NativeLibraryTest {
                         volume.resolve(".native-" + Files.getOwner(foreign).getName()))
                 .isNotEmptyDirectory();
         assertThat(foreign).isEmptyDirectory();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aReaderTakesOnlyItsOwnLibraryFromADataDirectory(@TempDir Path volume) throws Exception {
+        Path data = volume.resolve("node-1/data");
+        Path directory = NativeLibrary.unpacked(new NativeCache(data.resolve(NativeCache.IN_VOLUME), 0));
+        Path library = Volume.list(directory).get(0);
+        assertThat(NativeLibrary.leftByNode(data)).isEqualTo(directory);
+        Path old = Files.createDirectories(volume.resolve("node-1/before-recovery-1/data"));
+        assertThat(NativeLibrary.leftByNode(old).normalize()).isEqualTo(directory);
+
+        Path other = Files.createFile(directory.resolve("libsnappy.so"));
+        assertThat(NativeLibrary.leftByNode(data)).isNull();
+        Files.delete(other);
+
+        byte[] changed = Files.readAllBytes(library);
+        changed[changed.length / 2] ^= 1;
+        Files.write(library, changed);
+        assertThat(NativeLibrary.leftByNode(data)).isNull();
     }
 
     @Test

@@ -82,7 +82,7 @@ class RocksCleanerTest {
             flush(store);
         }
 
-        try (RocksStore store = RocksStore.openReadOnly(log, home)) {
+        try (RocksStore store = RocksStore.openReadOnly(log)) {
             assertThat(store.get(key(1))).isEqualTo(value);
         }
     }

@@ -3,6 +3,7 @@ package io.concordat.cli.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.Ran;
+import io.concordat.runtime.internal.NativeCache;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.util.Environment;
 
 /** A stopped node's directory: whole, or damaged at an offset that is named. */
 @Tag("slow")
@@ -85,6 +89,28 @@ class VerifyTest {
 
     @Test
     void soundDataIsNotCalledDamagedWhenRocksDbCannotBeLoaded() throws Exception {
+        Process process = verifyWithoutHomeOrTemporaryDirectory();
+        assertThat(process.getInputStream())
+                .asString(StandardCharsets.UTF_8)
+                .contains("native library cannot be loaded")
+                .doesNotContain("DAMAGED");
+        assertThat(process.waitFor()).isEqualTo(1);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void onAReadOnlyRootTheLibraryThatTheNodeHasUnpackedSuffices() throws Exception {
+        new NativeCache(Path.of(node, "data", NativeCache.IN_VOLUME), 0)
+                .unpacked(
+                        "rocksdb",
+                        Environment.class.getResource("/" + Environment.getJniLibraryFileName("rocksdb")),
+                        Environment.getJniLibraryFileName("rocksdbjni"));
+        Process process = verifyWithoutHomeOrTemporaryDirectory();
+        assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).contains("ok\n");
+        assertThat(process.waitFor()).isZero();
+    }
+
+    private Process verifyWithoutHomeOrTemporaryDirectory() throws IOException {
         String nowhere = Files.createFile(home.resolve("no-directory")).toString();
         ProcessBuilder verify = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -97,11 +123,6 @@ class VerifyTest {
                 "verify",
                 node);
         verify.environment().remove("XDG_CACHE_HOME");
-        Process process = verify.redirectErrorStream(true).start();
-        assertThat(process.getInputStream())
-                .asString(StandardCharsets.UTF_8)
-                .contains("native library cannot be loaded")
-                .doesNotContain("DAMAGED");
-        assertThat(process.waitFor()).isEqualTo(1);
+        return verify.redirectErrorStream(true).start();
     }
 }

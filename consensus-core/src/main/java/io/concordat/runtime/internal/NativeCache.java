@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * temporary directory at every start and remove it at exit, so that each killed process leaves a copy behind.
  */
 public final class NativeCache {
+    /** The name of the cache in a data directory. */
+    public static final String IN_VOLUME = ".native";
+
     /** A JVM loads one file into one class loader only, so each further loader needs a copy. */
     private static final int MOST_COPIES = 64;
 
@@ -134,7 +137,7 @@ public final class NativeCache {
             caches.add(home + "/.cache/concordat");
         }
         if (writable != null && Files.isDirectory(writable)) {
-            caches.add(writable + "/.native");
+            caches.add(writable + "/" + IN_VOLUME);
         }
         return caches;
     }
