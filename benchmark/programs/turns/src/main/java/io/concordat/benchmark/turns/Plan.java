@@ -113,6 +113,11 @@ record Plan(
         return Duration.ofMillis(millis + 4L * point.delays().roundTripMillis());
     }
 
+    /** The orders' turns are long enough for a snapshot under full load. Their latency needs less time. */
+    Duration measuredAt(Point point) {
+        return suite == Suite.ORDERS && point.operation().arrives() ? measured.dividedBy(4) : measured;
+    }
+
     int connections() {
         return points.stream().mapToInt(Point::connections).max().orElse(1);
     }

@@ -74,7 +74,7 @@ final class RunningSystem {
         long began = System.nanoTime();
         for (Loader loader : active) {
             loader.order(point.operation() + " " + point.connections() + " " + outstanding + " "
-                    + plan.settling(point).toMillis() + " " + plan.measured().toMillis());
+                    + plan.settling(point).toMillis() + " " + plan.measuredAt(point).toMillis());
         }
         for (Loader loader : active) {
             loader.await("begun");

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -161,8 +162,9 @@ public final class Turns {
                 turn(running, point, warmUp);
             }
             if (point.operation().arrives()) {
-                Histogram micros = LatencyLimit.measure(point, plan.measured());
-                write(Turn.line(LatencyLimit.LABEL, point, micros, plan.measured().toMillis() / 1e3)
+                Duration time = plan.measuredAt(point);
+                Histogram micros = LatencyLimit.measure(point, time);
+                write(Turn.line(LatencyLimit.LABEL, point, micros, time.toMillis() / 1e3)
                         .put("warmUp", warmUp));
             }
         }
