@@ -67,6 +67,14 @@ class InspectHistoryTest {
                             .gauge()
                             .value())
                     .isPositive();
+            live("counter add visits 3");
+            live("client revoke other");
+            live("counter add visits 4");
+            String counter = "inspect log ./c/node-1 --group main --base ./late --replies --grep visits";
+            eventually(
+                    "both additions are kept",
+                    () -> run(counter).exits(0).out().lines().count() == 2);
+            assertThat(run(counter).out()).containsPattern("reply=.*7");
             assertThat(run("inspect log ./c/node-1").exits(1).err()).contains("--history");
             assertReplaysOnlyBesideTheGap(state, before, after);
         }
@@ -108,6 +116,7 @@ class InspectHistoryTest {
     }
 
     @Test
+    @Tag("nightly")
     void removedGroupsAndRestoredClustersAreReplayed() throws Exception {
         init();
         String type = " --group acme --key alice -o json --type tenant=" + Ledger.class.getName() + " --at ";

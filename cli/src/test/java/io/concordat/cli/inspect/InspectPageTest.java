@@ -50,8 +50,9 @@ class InspectPageTest {
         classes.close();
     }
 
+    /** A backup under PBFT fills the log up to a checkpoint, so a short interval saves time. */
     @ParameterizedTest
-    @ValueSource(strings = {"raft", "pbft"})
+    @ValueSource(strings = {"raft --nodes 3", "pbft --nodes 4 --set pbft.checkpoint-interval=16"})
     void aCommandThatTheLogHasLostIsFoundAndCorrectedWhileTheClusterServes(String chosen) throws Exception {
         protocol = chosen;
         classes = new URLClassLoader(
@@ -110,7 +111,7 @@ class InspectPageTest {
                     .invoke(null, home.resolve(words[3]), Arrays.copyOfRange(words, 4, words.length))
                     .toString();
         } else if (line.startsWith("java Bank serve c/node-? ")) {
-            for (int node = 1; node <= 4; node++) {
+            for (int node = 1; Files.exists(home.resolve("c/node-" + node)); node++) {
                 members.add(serve(node));
             }
         } else if (line.startsWith("until concordat health ")) {
@@ -141,7 +142,7 @@ class InspectPageTest {
         String line =
                 printed.replace("--cluster c", "--cluster c --timeout 60s").replaceFirst("^recover .*", "$0 --yes");
         if (line.startsWith("init ")) {
-            line = line.replace("raft", protocol) + " --base-port " + PortAllocator.freeRun(40);
+            line = line.replace("raft --nodes 3", protocol) + " --base-port " + PortAllocator.freeRun(40);
         }
         String[] words = line.split(" ", -1);
         for (int i = 1; i < words.length; i++) {
