@@ -32,7 +32,8 @@ class StatusSummaryTest {
         assertThat(StatusSummary.lines(List.of(row(1, "docs", deployed), row(2, "docs", deployed))))
                 .endsWith(
                         "",
-                        "Deployed but not active: engine revision 9, version 2 of docs. See `concordat upgrade --dry-run`.");
+                        "Deployed but not active: engine revision 9, version 2 of docs."
+                                + " See `concordat upgrade --dry-run`.");
     }
 
     @Test

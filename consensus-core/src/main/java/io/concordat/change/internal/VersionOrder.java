@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Warns of versions whose numbers contradict their order. A version is any text, and the one that is hosted last is the
- * newest. But if "1" follows "2", or "1.9" follows "1.10", a call of {@code host} was probably added in the wrong place.
+ * newest. But if "1" follows "2", or "1.9" follows "1.10", a call of {@code host} is probably in the wrong place.
  */
 public final class VersionOrder {
     private static final String RULE =

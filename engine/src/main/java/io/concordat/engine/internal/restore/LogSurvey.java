@@ -114,7 +114,8 @@ public final class LogSurvey {
         Configuration known = history.configuration();
         if (known != null && index < Math.min(states.earliest(), RestoreFloor.of(known.settings()))) {
             return "That index is from before a restore or a recovery. A recovery has kept the old log in"
-                    + " before-recovery-ID, in the directory of the recovered member: inspect that, or recover a copy of it.";
+                    + " before-recovery-ID, in the directory of the recovered member: inspect that, or"
+                    + " recover a copy of it.";
         }
         return (index <= last && states.beginAfterRepair()
                         ? "Its earlier states may hold the damage that it has repaired since. "

@@ -76,7 +76,7 @@ public final class StoredStates {
         return usable().size() < newestFirst.size();
     }
 
-    /** Whether a replay that begins with {@code loaded} may continue a state that has differed from that of a quorum. */
+    /** Whether a replay from {@code loaded} may continue a state that has differed from that of a quorum. */
     boolean mayDiffer(@Nullable LoadedSnapshot loaded) {
         return outvoted || (loaded != null && doubtful.contains(loaded.manifest()));
     }

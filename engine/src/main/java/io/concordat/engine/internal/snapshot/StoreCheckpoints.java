@@ -98,7 +98,8 @@ public final class StoreCheckpoints implements StoreKeeper {
                 throw new StorageException(
                         ErrorCode.USAGE,
                         "the group keeps data in a durable store, but this state machine has no store"
-                                + ". Host a machine that has the member's store; to recover, pass it to ClusterRecovery.host");
+                                + ". Host a machine that has the member's store; to recover, pass it to"
+                                + " ClusterRecovery.host");
             }
             adopt(known);
         }

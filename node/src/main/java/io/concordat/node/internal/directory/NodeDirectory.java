@@ -117,7 +117,8 @@ public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
             LoggerFactory.getLogger(NodeDirectory.class)
                     .warn(
                             "This node runs as root, but {} belongs to another user. That user gets the new files at"
-                                    + " an orderly stop. After a crash, run `chown -R` before that user starts the node.",
+                                    + " an orderly stop. After a crash, run `chown -R` before that user"
+                                    + " starts the node.",
                             home);
         }
         return DataDirectory.open(home.resolve(NodeFile.DATA), epochs.first().id(), own.node());
