@@ -8,7 +8,7 @@ package io.concordat.runtime.internal;
 public final class AnswerRoom {
     private AnswerRoom() {}
 
-    /** Whether an answer may follow the {@code waiting} bytes. It must leave as many free, so a lone one always fits. */
+    /** Whether an answer may follow the {@code waiting} bytes. It must leave as many free. */
     public static boolean fits(long answer, long waiting, long bound) {
         return waiting == 0 || 2 * waiting + answer <= bound;
     }

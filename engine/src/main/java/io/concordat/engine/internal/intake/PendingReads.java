@@ -63,7 +63,7 @@ public final class PendingReads {
             share.whole.queried(nanos);
         }
 
-        /** Gives back what admission took from the client's share, and returns whether the reply had room. Any thread. */
+        /** Frees the client's share, and returns whether the reply had room and was sent. Any thread. */
         public boolean answer(Frame reply) {
             share.reads.giveBack(1);
             share.pending.giveBack(query.length());
