@@ -181,8 +181,7 @@ final class HistoryFolder {
         boolean before = squeezed;
         squeezed = allowed < limits.bytes() && (squeezed || bytes > allowed);
         if (squeezed && !before) {
-            LOG.warn(
-                    "The disk has no room for all of log.history, so old history is deleted early. Enlarge the volume.");
+            LOG.warn("The disk has no room for log.history, so old entries are deleted early. Enlarge it.");
         }
         // By age alone, a busy group would displace the quiet ones. By size alone, removed groups would stay for ever.
         Comparator<GroupFiles> burden = Comparator.comparingDouble(group -> (double) group.bytes()
