@@ -67,18 +67,22 @@ public final class CatchUpServer {
     }
 
     public void fetch(int from, long after, Served served) {
-        if (served.context()
-                .history()
-                .roster()
-                .member(from)
-                .filter(member -> !member.voter())
-                .isPresent()) {
+        if (isLearner(from, served)) {
             needs.put(from, new Need(after, parts.node.now()));
             if (after >= served.executed()) {
                 owed.put(from, after);
             }
         }
         send(from, after, served);
+    }
+
+    private static boolean isLearner(int node, Served served) {
+        return served.context()
+                .history()
+                .roster()
+                .member(node)
+                .filter(member -> !member.voter())
+                .isPresent();
     }
 
     public boolean owesEntries() {
@@ -109,6 +113,11 @@ public final class CatchUpServer {
     }
 
     public void askOffers(int from, Served served) {
+        long base = served.context().boundary().index();
+        if (isLearner(from, served) && !served.offers().test(base)) {
+            // It waits for the first comparison. If the log were cut meanwhile, it would need a second transfer.
+            needs.put(from, new Need(base, parts.node.now()));
+        }
         if (admits(from)) {
             answerInTurn(from, EpochMessage.AskOffers.class, () -> Stream.concat(
                             Stream.of(offers(served)), Stream.ofNullable(laterOffer(served)))
