@@ -162,6 +162,8 @@ class LargeTransfersTest {
             cluster.pass(1_000);
         }
 
+        assertThat(cluster.await(session.submit(Bytes.EMPTY, Duration.ofSeconds(1))))
+                .isInstanceOf(Outcome.Reply.class);
         assertThat(outcomes(reads)).containsOnlyKeys("Reply", "BUSY");
         assertThat(outcomes(reads).get("Reply")).isGreaterThan(28);
     }

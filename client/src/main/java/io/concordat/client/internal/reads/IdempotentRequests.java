@@ -11,6 +11,7 @@ import io.concordat.client.internal.link.Messages.Answer;
 import io.concordat.client.internal.link.NodeConnection;
 import io.concordat.client.internal.link.NodeConnections;
 import io.concordat.client.internal.reads.ReadWindow.Place;
+import io.concordat.client.internal.routing.RollCall;
 import io.concordat.client.internal.routing.Router;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.WakeUp;
@@ -292,10 +293,13 @@ public final class IdempotentRequests {
     }
 
     private ReadWindow window(int node) {
-        return windows.computeIfAbsent(
-                node,
-                any -> new ReadWindow(
-                        expected, ORDERED_AT_ONCE, context.setup.limits().connectionOutboundBytes()));
+        return windows.computeIfAbsent(node, any -> new ReadWindow(expected, ORDERED_AT_ONCE, connectionBytes()));
+    }
+
+    /** The renewal of a lock waits behind the answers in flight, so a slow connection counts as a smaller one. */
+    private long connectionBytes() {
+        boolean slow = answerNanos > RollCall.SILENCE_NANOS;
+        return context.setup.limits().connectionOutboundBytes() / (slow ? 4 : 1);
     }
 
     /** How much longer than usual an answer may take, behind those that are expected before it. */
