@@ -168,6 +168,23 @@ class LargeTransfersTest {
         assertThat(outcomes(reads).get("Reply")).isGreaterThan(28);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void queuedReadsReportALostQuorumAndNotAnOverload(String protocol) {
+        start(protocol);
+        linksToClient(1, 20 * MEGABYTE);
+        List<CompletableFuture<Outcome>> reads = new ArrayList<>();
+        for (int round = 0; round < 3; round++) {
+            reads.addAll(read(10, MEGABYTE, 0));
+            cluster.pass(100);
+        }
+        int follower = cluster.member(1).host.status(1).leader() % 3 + 1;
+        cluster.member(follower).crash();
+        cluster.member(follower % 3 + 1).crash();
+
+        assertThat(outcomes(reads)).containsKey("NO_QUORUM").doesNotContainKey("BUSY");
+    }
+
     @Test
     void aFloodOfLargeCommandsGetsBusy() {
         start("pbft");

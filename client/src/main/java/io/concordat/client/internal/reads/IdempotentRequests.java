@@ -348,7 +348,7 @@ public final class IdempotentRequests {
         if (call.heldBack && call.request.deadline - now < Math.min(2 * answerNanos, now - call.beganAt)) {
             // Under a lasting overload, every read would leave just before its deadline, and be answered for nobody.
             remove(call.id);
-            fail(call, ErrorCode.BUSY, HELD_TOO_LONG);
+            timedOut(call);
             return;
         }
         call.heldBack = false;
