@@ -15,7 +15,7 @@ enum CallActivity {
     PROCEEDS,
     /** It waits for a task of an executor, or takes part in a parallel stream, where it may work or spin instead. */
     AWAITS_TASK,
-    /** It waits for something that any thread can bring about: a completable future, a latch, a queue, a thread's end. */
+    /** It waits for what any thread can bring about: a completable future, a latch, a queue, a thread's end. */
     AWAITS_SIGNAL,
     /** It waits for a lock that the current thread holds, or may share. */
     AWAITS_OUR_LOCK;

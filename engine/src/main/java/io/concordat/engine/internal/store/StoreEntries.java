@@ -20,7 +20,7 @@ public final class StoreEntries {
         this.in = new DataInputStream(new BufferedInputStream(content));
     }
 
-    /** Whether {@code content} has this format, and its entries have that summary. Nothing else names a store's kind. */
+    /** Whether {@code content} has this format and that summary of entries. Nothing else names a store's kind. */
     public static boolean match(InputStream content, DurableStore.Summary summary) throws IOException {
         StoreEntries entries = new StoreEntries(content);
         StoreTotals totals = new StoreTotals();

@@ -84,7 +84,7 @@ public final class StoreState implements BatchedState {
         inCall = check;
     }
 
-    /** {@code check} tells whether any other thread that freezes this state must see the call's writes. It may block. */
+    /** {@code check} tells whether another thread that freezes this state must see the call's writes. It may block. */
     public void detectHelpersWith(BooleanSupplier check) {
         helpsCall = check;
     }
