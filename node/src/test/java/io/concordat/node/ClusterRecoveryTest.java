@@ -11,6 +11,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
+import io.concordat.change.Right;
 import io.concordat.client.MemberAddress;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
@@ -30,6 +31,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -309,6 +312,29 @@ class ClusterRecoveryTest {
                     .extracting(ClusterMember::name)
                     .containsExactly("b", "a");
         }
+    }
+
+    @Test
+    void keysThatOnlyReplaceUnrestrictedOnesCauseNoWarning() throws Exception {
+        Path secret = home.resolve("secret");
+        SecretFile.create(secret, "0123456789abcdef0123456789abcdef");
+        String peers = "a=127.0.0.1:" + PortAllocator.freeRun(10);
+        Path backup = home.resolve("backup");
+        NodeBuilder member = Concordat.node(home.resolve("a")).peers(peers).self("a").secret(secret);
+        try (Node a = member.host("tickets", Tickets::new).set("client.timeout", "60s").start()) {
+            a.group("tickets").submit(Bytes.EMPTY).join().orThrow();
+            try (ConcordatAdmin admin = ConcordatAdmin.connectToPeers(peers, secret, Duration.ofSeconds(60))) {
+                admin.addClient("shop", List.of(Right.read("tickets", "")));
+                admin.backup(backup);
+            }
+        }
+        List<String> warnings = new ArrayList<>();
+        recovery(home.resolve("a")).secret(secret).onWarning(warnings::add).run();
+        assertThat(warnings).isEmpty();
+
+        ClusterRestore.from(backup).secret(secret).onWarning(warnings::add).into(home.resolve("again"));
+        Bytes added = ClientFile.read(home.resolve("again/client.toml")).key().publicKey();
+        assertThat(warnings).singleElement().asString().endsWith("are unrestricted: " + added.toHex() + ".");
     }
 
     @Test

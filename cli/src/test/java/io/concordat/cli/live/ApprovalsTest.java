@@ -158,7 +158,7 @@ class ApprovalsTest {
 
         Path alone = home.resolve("alone");
         Ran lowered = Ran.json("restore", backup, alone.toString(), "--set", "admin.approvals=1");
-        assertThat(lowered.exits(0).out()).contains("'b'", "'c'", "are new or were restricted");
+        assertThat(lowered.exits(0).out()).contains("'b'", "'c'", "were restricted");
         assertThat(alone.resolve(ClientFile.ADMIN)).exists();
     }
 

@@ -40,13 +40,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -144,17 +142,37 @@ public final class SuccessorCluster {
             warnings.accept("The old cluster had no valid secret, and the given one is an administrator of the new"
                     + " cluster. If others know it, run `concordat client revoke cluster-secret`.");
         }
-        Set<Bytes> unrestricted = old.clients().stream()
-                .map(EnrolledClient::key)
-                .filter(key -> old.rights(key).isEmpty())
-                .collect(Collectors.toCollection(TreeSet::new));
-        List<EnrolledClient> wider = next.clients().stream()
-                .filter(client -> next.rights(client.key()).isEmpty() && !unrestricted.contains(client.key()))
-                .toList();
-        if (unrestricted.size() < old.clients().size() && !wider.isEmpty()) {
-            warnings.accept("The keys " + ConfigurationFacts.names(wider) + " are new or were restricted, and may now"
-                    + " read and write everything. Check them with `concordat client ls`.");
+        List<EnrolledClient> freed = new ArrayList<>();
+        List<EnrolledClient> added = new ArrayList<>();
+        for (EnrolledClient client : next.clients()) {
+            if (next.rights(client.key()).isEmpty() && !client.isOfSecret()) {
+                Optional<Bytes> before = predecessor(client, old);
+                if (before.isEmpty()) {
+                    added.add(client);
+                } else if (before.flatMap(old::rights).isPresent()) {
+                    freed.add(client);
+                }
+            }
         }
+        if (!freed.isEmpty()) {
+            warnings.accept("The keys " + ConfigurationFacts.names(freed) + " were restricted, and may now read and"
+                    + " write everything. Check them with `concordat client ls`.");
+        }
+        // An administrator that decides alone is never restricted.
+        added.removeIf(EnrolledClient::admin);
+        if (!added.isEmpty() && old.clients().stream().anyMatch(client -> old.rights(client.key()).isPresent())) {
+            warnings.accept("Applications should keep their old keys, because these keys in new client.toml files are"
+                    + " unrestricted: " + String.join(", ", ConfigurationFacts.names(added)) + ".");
+        }
+    }
+
+    /** The key itself if {@code old} had it. Otherwise the one whose name it has taken, as that of a member does. */
+    private static Optional<Bytes> predecessor(EnrolledClient client, Configuration old) {
+        return old.clients().stream()
+                .filter(each -> each.key().equals(client.key())
+                        || (!client.name().isEmpty() && each.name().equals(client.name())))
+                .map(EnrolledClient::key)
+                .findFirst();
     }
 
     public ClusterFile first() {
