@@ -9,7 +9,6 @@ import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.node.internal.restore.HistoryLog;
 import io.concordat.node.internal.restore.MemberCode;
 import io.concordat.node.internal.restore.MemberLogs;
-import io.concordat.protocol.LogWrite.LogTail;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +55,7 @@ final class InspectedGroup {
     /** Begins no later than at the state {@code latest} if it can, and may be given the entries up to {@code last}. */
     LogReplay replay(MemberCode code, long latest, long last) throws IOException {
         if (log instanceof HistoryLog history && needsHistory(latest)) {
-            history.replay(base == null ? LogTail.EMPTY : base.manifest().id().position(), last);
+            history.replay(base == null ? history.origin() : base.manifest().id().position(), last);
             return LogReplay.after(base, logs.disk(), log, code);
         }
         return new LogReplay(logs.disk(), log, code, Math.max(survey.states().earliest(), latest));

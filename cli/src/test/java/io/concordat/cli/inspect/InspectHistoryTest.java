@@ -138,7 +138,9 @@ class InspectHistoryTest {
                             .exits(0)
                             .object())
                     .containsEntry("value", 210L);
+            assertEachTenantIsReplayedFromItsCreation();
         }
+        assertEachTenantIsReplayedFromItsCreation();
         run("restore ./old ./again --base-port " + PortAllocator.freeRun(10)).exits(0);
         try (Node node = start("again/node-1", "1GiB")) {
             run("backup ./new --cluster ./again --timeout 60s").exits(0);
@@ -148,6 +150,13 @@ class InspectHistoryTest {
             assertThat(run(state + " --history").exits(2).err()).contains("lacks entry 1");
             assertThat(run(state + " --base ./new").exits(0).object()).containsEntry("value", 3_010L);
         }
+    }
+
+    /** The second one begins above a floor. */
+    private void assertEachTenantIsReplayedFromItsCreation() {
+        Ran ran = run("inspect log ./c/node-1 --history --replies -o json --type tenant=" + Ledger.class.getName());
+        assertThat(ran.exits(0).objects()).extracting(row -> row.get("reply")).containsExactly(7L, 10L, 210L);
+        assertThat(ran.err()).doesNotContain("are not kept", "other results");
     }
 
     @Test

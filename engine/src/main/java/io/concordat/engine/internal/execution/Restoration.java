@@ -5,6 +5,7 @@ import io.concordat.api.View;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Membership;
 import io.concordat.engine.internal.state.MerkleState;
 import java.util.List;
@@ -40,6 +41,13 @@ public record Restoration(long floor, boolean newRules) {
         long index = Math.max(saved.index(), floor);
         GroupFacts.moveTo(index, state);
         return new FrozenGroup(index, saved.effectiveNanos(), state.freeze(), saved.own());
+    }
+
+    /** The state before the first entry of a new group with a floor. {@code charter} is that of its first epoch. */
+    public static FrozenGroup ofNewGroup(EpochHistory group, Configuration charter) {
+        long before = group.since() - 1;
+        return new Restoration(group.floor(), true)
+                .base(new InitialState().freeze(), group.roster(before).membership(before), charter);
     }
 
     static @Nullable Restoration read(View state) {

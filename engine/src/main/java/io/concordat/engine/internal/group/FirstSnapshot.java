@@ -4,7 +4,6 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Membership;
 import io.concordat.engine.internal.epoch.EntrySnapshot;
 import io.concordat.engine.internal.execution.FrozenGroup;
-import io.concordat.engine.internal.execution.InitialState;
 import io.concordat.engine.internal.execution.Restoration;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.Manifest;
@@ -30,8 +29,7 @@ final class FirstSnapshot {
         Manifest base = store.base(boundary);
         if (base == null || !LoadedSnapshot.keepIfIntact(store, base)) {
             Membership before = first.roster(first.epoch() - 1).membership(first.epoch() - 1);
-            FrozenGroup empty = new Restoration(first.floor(), true)
-                    .base(new InitialState().freeze(), before, Objects.requireNonNull(first.configuration()));
+            FrozenGroup empty = Restoration.ofNewGroup(first, Objects.requireNonNull(first.configuration()));
             base = SnapshotWriter.writeNow(store, empty, new WriteJob.Metadata(0, boundary.hash(), before, Pace.NONE));
         }
         return new EntrySnapshot(base.mark(), List.of());

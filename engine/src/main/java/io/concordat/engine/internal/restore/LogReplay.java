@@ -27,6 +27,7 @@ import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.execution.Restoration;
 import io.concordat.engine.internal.execution.StoreRecord;
 import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.log.StoredLog;
@@ -131,9 +132,16 @@ public final class LogReplay {
         Settings agreed = charter().settings();
         Settings rules = EpochSettings.of(charter());
         MachineSource machines = machines(epoch == 0 && requireSameRules(index));
-        this.machine = loaded == null
-                ? GroupMachine.empty(history.context(epoch), code.limits(agreed), rules, machines)
-                : loaded.restore(history.context(epoch), code.limits(agreed), rules, machines);
+        GroupContext context = history.context(epoch);
+        Limits limits = code.limits(agreed);
+        if (loaded != null) {
+            this.machine = loaded.restore(context, limits, rules, machines);
+        } else if (history.floor() > 0) {
+            FrozenGroup first = Restoration.ofNewGroup(history, charter());
+            this.machine = GroupMachine.continuing(first, context, limits, rules, machines);
+        } else {
+            this.machine = GroupMachine.empty(context, limits, rules, machines);
+        }
         judgeChanges();
     }
 

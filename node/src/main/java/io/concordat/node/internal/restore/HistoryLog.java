@@ -122,6 +122,11 @@ public final class HistoryLog extends StoredLog {
         return boundary;
     }
 
+    /** The position before the first entry that the group has ever had. */
+    public LogTail origin() {
+        return history().boundary(history().since());
+    }
+
     public boolean hasLog() {
         return hasLog;
     }
@@ -152,6 +157,6 @@ public final class HistoryLog extends StoredLog {
                 + (times.isEmpty()
                         ? ""
                         : ", from " + Instant.ofEpochMilli(times.first()) + " to " + Instant.ofEpochMilli(times.last()))
-                + (first() > 1 ? ". Earlier entries are not kept." : ".");
+                + (first() > origin().index() + 1 ? ". Earlier entries are not kept." : ".");
     }
 }
