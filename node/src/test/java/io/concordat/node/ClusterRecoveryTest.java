@@ -320,8 +320,11 @@ class ClusterRecoveryTest {
         SecretFile.create(secret, "0123456789abcdef0123456789abcdef");
         String peers = "a=127.0.0.1:" + PortAllocator.freeRun(10);
         Path backup = home.resolve("backup");
-        NodeBuilder member = Concordat.node(home.resolve("a")).peers(peers).self("a").secret(secret);
-        try (Node a = member.host("tickets", Tickets::new).set("client.timeout", "60s").start()) {
+        NodeBuilder member =
+                Concordat.node(home.resolve("a")).peers(peers).self("a").secret(secret);
+        try (Node a = member.host("tickets", Tickets::new)
+                .set("client.timeout", "60s")
+                .start()) {
             a.group("tickets").submit(Bytes.EMPTY).join().orThrow();
             try (ConcordatAdmin admin = ConcordatAdmin.connectToPeers(peers, secret, Duration.ofSeconds(60))) {
                 admin.addClient("shop", List.of(Right.read("tickets", "")));

@@ -133,7 +133,9 @@ final class InspectStateCommand extends Inspection {
 
     private void ofHistory(InspectedGroup inspected, RowStream rows) throws IOException {
         ForeignSnapshot base = inspected.base;
-        long first = base == null ? inspected.log.history().floor() + 1 : base.manifest().index();
+        long first = base == null
+                ? inspected.log.history().floor() + 1
+                : base.manifest().index();
         long index = at == null ? Math.max(first, inspected.survey.last()) : at;
         String outOfReach = "index " + index + " of group " + inspected.definition.name() + " is out of reach: ";
         if (base != null && index == first) {

@@ -55,7 +55,8 @@ final class InspectedGroup {
     /** Begins no later than at the state {@code latest} if it can, and may be given the entries up to {@code last}. */
     LogReplay replay(MemberCode code, long latest, long last) throws IOException {
         if (log instanceof HistoryLog history && needsHistory(latest)) {
-            history.replay(base == null ? history.origin() : base.manifest().id().position(), last);
+            history.replay(
+                    base == null ? history.origin() : base.manifest().id().position(), last);
             return LogReplay.after(base, logs.disk(), log, code);
         }
         return new LogReplay(logs.disk(), log, code, Math.max(survey.states().earliest(), latest));

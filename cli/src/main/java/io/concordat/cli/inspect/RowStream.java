@@ -43,7 +43,8 @@ final class RowStream implements AutoCloseable {
                                         .map(PlainText::line)
                                         .collect(Collectors.joining("\t")))
                 .append('\n');
-        if (pending.length() > BUFFERED_CHARS) {
+        // The search of a history can take minutes, and a person may stop it at the first match.
+        if (readable || pending.length() > BUFFERED_CHARS) {
             flush();
         }
     }

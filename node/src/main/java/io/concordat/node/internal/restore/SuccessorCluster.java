@@ -160,7 +160,9 @@ public final class SuccessorCluster {
         }
         // An administrator that decides alone is never restricted.
         added.removeIf(EnrolledClient::admin);
-        if (!added.isEmpty() && old.clients().stream().anyMatch(client -> old.rights(client.key()).isPresent())) {
+        if (!added.isEmpty()
+                && old.clients().stream()
+                        .anyMatch(client -> old.rights(client.key()).isPresent())) {
             warnings.accept("Applications should keep their old keys, because these keys in new client.toml files are"
                     + " unrestricted: " + String.join(", ", ConfigurationFacts.names(added)) + ".");
         }
