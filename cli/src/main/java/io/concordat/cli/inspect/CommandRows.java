@@ -37,6 +37,7 @@ final class CommandRows {
     private final FewNames callers = new FewNames();
     private long seen;
     private boolean matched;
+    private boolean withPublished;
 
     CommandRows(GroupDefinition group, MachineCodecs codecs, CommandFilter filter, Consumer<Map<String, Object>> sink) {
         this.group = group;
@@ -78,9 +79,13 @@ final class CommandRows {
         }
     }
 
+    void includePublished() {
+        withPublished = true;
+    }
+
     /** A change that the machine has published, as for a timer. It has no caller, but the keys of every other row. */
     void addPublished(Batch batch, String status, Changes.Change change) {
-        if (filter.admits(batch) && !filter.namesCaller()) {
+        if (withPublished && filter.admits(batch) && !filter.namesCaller()) {
             offer(
                     head(batch, status, "", null, Bytes.EMPTY),
                     change.command(),

@@ -33,9 +33,15 @@ final class InspectLogCommand extends Inspection {
 
     @Option(
             names = "--replies",
-            description = "Execute the log, and show each reply and the changes that timers publish."
-                    + " This needs the state machine, and a member's heap.")
+            description =
+                    "Execute the log, and show each reply." + " This needs the state machine, and a member's heap.")
     private boolean replies;
+
+    @Option(
+            names = "--published",
+            description =
+                    "As --replies, and also list the changes that timers publish. Readable output lists them with --replies too.")
+    private boolean published;
 
     @Override
     void inspect(RowStream rows) throws IOException {
@@ -53,7 +59,11 @@ final class InspectLogCommand extends Inspection {
         GroupDefinition group = inspected.definition;
         MachineCodecs codecs = codecs(inspected.logs.configuration(), group, rows);
         CommandRows commands = new CommandRows(group, codecs, filter, row -> rows.print(row, CommandRows::columns));
-        LogReplay replay = replies && !inspected.isEmpty()
+        // Scripts count or resend the rows of --replies, so they get only commands unless they ask for more.
+        if (published || rows.isForPeople()) {
+            commands.includePublished();
+        }
+        LogReplay replay = (replies || published) && !inspected.isEmpty()
                 ? inspected.replay(code(inspected, rows), filter.from - 1, filter.to)
                 : null;
         new CommandListing(inspected, filter, commands).run(replay, rows.progress);

@@ -34,6 +34,10 @@ final class RowStream implements AutoCloseable {
         System.setOut(System.err);
     }
 
+    boolean isForPeople() {
+        return readable && !json;
+    }
+
     /** As text, tabs separate the {@code columns}. */
     void print(Map<String, Object> row, Function<Map<String, ?>, List<String>> columns) {
         pending.append(

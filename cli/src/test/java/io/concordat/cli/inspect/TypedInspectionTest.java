@@ -177,8 +177,11 @@ class TypedInspectionTest {
 
     @Test
     void aTimersChangeStandsBetweenTheCommands() {
+        assertThat(run("inspect log ./c/node-1 --replies" + HEAP).out()).hasLineCount(2);
+        assertThat(run("inspect log ./c/node-1 --replies --readable" + HEAP).out())
+                .hasLineCount(3);
         List<String> rows =
-                run("inspect log ./c/node-1 --replies" + HEAP).out().lines().toList();
+                run("inspect log ./c/node-1 --published" + HEAP).out().lines().toList();
         assertThat(rows).hasSize(3);
         assertThat(rows.get(1)).endsWith("\t-\t-\t{\"Expired\":{\"name\":\"sketch\"}}\treply=\"gone\"\tpublished=true");
     }
