@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import io.concordat.api.Codec;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.records.internal.cbor.CborInput;
 import io.concordat.records.internal.quick.QuickCodec;
 import io.concordat.runtime.internal.OldRevisionCall;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -156,7 +158,12 @@ public final class RecordCodec<T> implements Codec<T> {
     /** The shortcut skips nothing: it leaves such bytes to Jackson. */
     @SuppressWarnings("unchecked") // Class.cast would refuse the box of a primitive type.
     private T read(Bytes bytes, @Nullable Skips skips) throws MalformedException {
-        Object value = quick.decode(bytes);
+        CborInput in = new CborInput(bytes);
+        Object value = quick.decode(in);
+        if (value != null && in.hadEmptyText()) {
+            // The two shortcuts differ in the identity of that string; see NarrowText.
+            value = Objects.requireNonNullElse(narrow.decode(bytes), value);
+        }
         return value != null ? (T) value : decodeWithJackson(bytes, skips);
     }
 

@@ -197,6 +197,25 @@ class QuickCodecTest {
         assertThat(codec.encode(new Rows(view, "\ud83d\ude00")).toHex()).isEqualTo("bf61618181bfff616264f09f9880ff");
     }
 
+    record Payment(BigDecimal amount, String memo) {}
+
+    @Test
+    void anEmptyStringIsTheLiteralExactlyWhereItWasInEarlierReleases() throws MalformedException {
+        RecordCodec<Payment> payments = RecordCodec.of(Payment.class);
+        assertThat(payments.decode(payments.encode(new Payment(BigDecimal.ONE, ""))).memo()).isSameAs("");
+        assertThat(emptyBeside("a".repeat(4_000))).isSameAs("");
+        assertThat(emptyBeside("a")).isEmpty();
+        assertThat(emptyBeside("a")).isNotSameAs("");
+        assertThat(emptyBeside("\u20ac".repeat(3_000))).isNotSameAs("");
+    }
+
+    record Note(String title, String body) {}
+
+    private static String emptyBeside(String body) throws MalformedException {
+        RecordCodec<Note> notes = RecordCodec.of(Note.class);
+        return notes.decode(notes.encode(new Note("", body))).title();
+    }
+
     private static <T> void assertSameBytes(Class<T> type, T value) throws MalformedException {
         QuickCodec quick = quick(type, MachineVersion.NEWEST);
         Bytes bytes = RecordCodec.of(type).encodeWithJackson(value);

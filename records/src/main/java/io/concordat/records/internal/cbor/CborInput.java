@@ -30,6 +30,7 @@ public final class CborInput {
     private int at;
     private int head;
     private long argument;
+    private boolean hadEmptyText;
 
     public CborInput(Bytes bytes) {
         this.bytes = bytes;
@@ -107,7 +108,12 @@ public final class CborInput {
     public Bytes content() throws IOException {
         Bytes content = bytes.slice(at, length());
         at += content.length();
+        hadEmptyText |= content.isEmpty() && major() == TEXT;
         return content;
+    }
+
+    public boolean hadEmptyText() {
+        return hadEmptyText;
     }
 
     public int position() {

@@ -1,10 +1,8 @@
 package io.concordat.records.internal.legacy;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.records.internal.quick.GuardedShape;
 import io.concordat.records.internal.quick.Scalar;
 import io.concordat.records.internal.quick.Shape;
-import io.concordat.records.internal.quick.TextShape;
 import java.time.Instant;
 import java.util.Set;
 import java.util.UUID;
@@ -33,8 +31,7 @@ public final class NarrowShortcut {
     /** What that release had in place of {@code present}, for a type other than a list or a type of the user. */
     public static Shape of(Class<?> type, Shape present) {
         if (type == String.class) {
-            return new GuardedShape(
-                    TextShape.KEY, text -> ((String) text).codePoints().allMatch(Character::isBmpCodePoint));
+            return new NarrowText();
         }
         return SCALARS.contains(type) ? present : Scalar.OTHER;
     }

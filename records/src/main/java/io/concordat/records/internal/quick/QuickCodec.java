@@ -30,7 +30,10 @@ public record QuickCodec(Shape shape, BiPredicate<Object, Object> sameContent) {
 
     /** Null if the bytes are left to Jackson. */
     public @Nullable Object decode(Bytes bytes) {
-        CborInput in = new CborInput(bytes);
+        return decode(new CborInput(bytes));
+    }
+
+    public @Nullable Object decode(CborInput in) {
         try {
             Object value = shape.read(in, 0);
             return in.atEnd() ? value : null;

@@ -16,7 +16,7 @@ public enum TextShape implements Shape {
     /** Text of one chunk. Jackson enforces the limit on longer keys of maps. */
     KEY;
 
-    private static final int OPEN_TEXT = 0x7f;
+    public static final int OPEN_TEXT = 0x7f;
     private static final int CHUNK_CHARS = 3_996;
     private static final char REPLACEMENT = 0xfffd;
 
@@ -32,7 +32,12 @@ public enum TextShape implements Shape {
         } else {
             return null;
         }
-        return new String(text);
+        return literalIfEmpty(new String(text));
+    }
+
+    /** As in Jackson, so a machine that tests {@code text == ""} gets the same answer. */
+    private static String literalIfEmpty(String text) {
+        return text.isEmpty() ? "" : text;
     }
 
     private static boolean hasHalfOfAPair(String text) {
@@ -70,7 +75,7 @@ public enum TextShape implements Shape {
             }
             chunks.add(chunk);
         }
-        return String.join("", chunks);
+        return literalIfEmpty(String.join("", chunks));
     }
 
     private @Nullable String readChunk(CborInput in) throws IOException {
@@ -78,7 +83,7 @@ public enum TextShape implements Shape {
             return null;
         }
         Bytes content = in.content();
-        String text = content.toUtf8();
+        String text = literalIfEmpty(content.toUtf8());
         return text.indexOf(REPLACEMENT) < 0 || RegularCbor.isUtf8(content) ? text : null;
     }
 }
