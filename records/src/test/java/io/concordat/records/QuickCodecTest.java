@@ -202,7 +202,9 @@ class QuickCodecTest {
     @Test
     void anEmptyStringIsTheLiteralExactlyWhereItWasInEarlierReleases() throws MalformedException {
         RecordCodec<Payment> payments = RecordCodec.of(Payment.class);
-        assertThat(payments.decode(payments.encode(new Payment(BigDecimal.ONE, ""))).memo()).isSameAs("");
+        assertThat(payments.decode(payments.encode(new Payment(BigDecimal.ONE, "")))
+                        .memo())
+                .isSameAs("");
         assertThat(emptyBeside("a".repeat(4_000))).isSameAs("");
         assertThat(emptyBeside("a")).isEmpty();
         assertThat(emptyBeside("a")).isNotSameAs("");

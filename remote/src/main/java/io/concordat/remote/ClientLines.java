@@ -68,9 +68,7 @@ public final class ClientLines {
         }
         Path file = directory.resolve(admin ? ClientFile.ADMIN : ClientFile.NAME);
         if (Files.notExists(file)) {
-            if (!Files.isDirectory(directory)) {
-                Owner.inheritWithinCluster(Files.createDirectories(directory));
-            }
+            Owner.createDirectories(directory);
             try (PartialFile next = PartialFile.of(file)) {
                 next.write(
                         PartialFile.Content.of(new ClientFile(Ed25519Key.generate(new SecureRandom()), admin).write()),

@@ -2,6 +2,7 @@ package io.concordat.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordat.change.EnrolledClient;
 import io.concordat.files.ClientFile;
@@ -9,6 +10,7 @@ import io.concordat.net.Ed25519Key;
 import io.concordat.remote.internal.forming.LineKind;
 import io.concordat.remote.internal.forming.SignedLine;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -37,6 +39,23 @@ class ClientLinesTest {
 
             assertThat(mails)
                     .allSatisfy(mail -> assertThat(ClientLines.client(mail)).isEqualTo(expected));
+        }
+    }
+
+    @Test
+    void aClientThatRootPreparesBelongsToTheOwnerOfTheClusterAtAnyDepth() throws IOException {
+        assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to change owners");
+        int service = 54_321;
+        Files.setAttribute(home, "unix:uid", service);
+        ClientLines.prepareClient(home.resolve("outside/shop"), "shop");
+        Files.createFile(home.resolve("cluster.toml"));
+        ClientLines.prepareClient(home.resolve("clients/shop"), "shop");
+
+        for (String name : List.of("", "/shop", "/shop/client.toml")) {
+            assertThat(Files.getAttribute(home.resolve("outside" + name), "unix:uid"))
+                    .isEqualTo(0);
+            assertThat(Files.getAttribute(home.resolve("clients" + name), "unix:uid"))
+                    .isEqualTo(service);
         }
     }
 

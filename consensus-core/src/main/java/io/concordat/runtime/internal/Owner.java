@@ -22,6 +22,7 @@ public final class Owner {
     private static final Owner NONE = new Owner(ROOT, ROOT);
     private static final String USER = "unix:uid";
     private static final String GROUP = "unix:gid";
+    private static final String MODE = "unix:mode";
 
     private final int user;
     private final int group;
@@ -64,6 +65,35 @@ public final class Owner {
                 && Stream.iterate(created.toAbsolutePath().normalize(), Objects::nonNull, Path::getParent)
                         .anyMatch(above -> Files.exists(above.resolve("cluster.toml")))) {
             inherit(created);
+        }
+    }
+
+    /** As {@link Files#createDirectories}, with {@link #inheritWithinCluster} for each new one, from the top down. */
+    public static void createDirectories(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Path parent = directory.getParent();
+            if (parent != null && Files.notExists(parent)) {
+                createDirectories(parent);
+            }
+            inheritWithinCluster(Files.createDirectories(directory));
+        }
+    }
+
+    /**
+     * Keeps a file readable when root replaces it, whatever root's umask is. Root may own the top of a volume, or the
+     * file itself, which the service then reads through its group or mode.
+     */
+    static void keepAccess(Path old, Path replacement) {
+        of(old).give(replacement);
+        try {
+            if (RUNS_AS_ROOT && (int) Files.getAttribute(replacement, USER, NOFOLLOW_LINKS) == ROOT) {
+                Files.setAttribute(replacement, GROUP, Files.getAttribute(old, GROUP), NOFOLLOW_LINKS);
+                int readers = (int) Files.getAttribute(old, MODE) & 0444;
+                Files.setAttribute(
+                        replacement, MODE, (int) Files.getAttribute(replacement, MODE) | readers, NOFOLLOW_LINKS);
+            }
+        } catch (IOException | UnsupportedOperationException newOrNotPermitted) {
+            // As in give.
         }
     }
 

@@ -66,8 +66,7 @@ public final class PartialFile implements Closeable {
             unpublished = true;
             Owner.inherit(partial);
             if (access == Access.USUAL) {
-                // Root may own the top of a volume, and its umask may hide the new file from the owner of the old one.
-                Owner.of(file).give(partial);
+                Owner.keepAccess(file, partial);
             }
             content.writeTo(Channels.newOutputStream(channel));
             PortableFiles.sync(channel, file);

@@ -2,6 +2,7 @@ package io.concordat.runtime.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordat.runtime.internal.PartialFile.Access;
 import io.concordat.runtime.internal.PartialFile.Content;
@@ -39,6 +40,25 @@ class PartialFileTest {
         assertThat(file).hasContent("new");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
+    }
+
+    @Test
+    void aFileThatRootReplacesKeepsItsReaders(@TempDir Path directory) throws IOException {
+        assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to change groups");
+        Path file = Files.writeString(directory.resolve("file"), "old");
+        Files.setAttribute(file, "unix:gid", 54_321);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+        // As under a strict umask.
+        Files.createFile(
+                directory.resolve("file.part"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        try (PartialFile next = PartialFile.of(file)) {
+            next.write(Content.of("new"), Access.USUAL);
+            next.publish();
+        }
+        assertThat(Files.getAttribute(file, "unix:gid")).isEqualTo(54_321);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-r-----");
     }
 
     @Test
