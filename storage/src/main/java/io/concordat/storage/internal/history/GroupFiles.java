@@ -44,6 +44,19 @@ final class GroupFiles {
         return files.firstEntry().getValue();
     }
 
+    /**
+     * The age of the oldest file; 0 if there is none. A file from the future shows that the clock was set back, and is
+     * at least as old as the next one.
+     */
+    synchronized long ageMillis(long nowMillis) {
+        for (Held file : files.values()) {
+            if (file.written().last() <= nowMillis) {
+                return nowMillis - file.written().last();
+            }
+        }
+        return 0;
+    }
+
     synchronized long bytes() {
         return bytes;
     }

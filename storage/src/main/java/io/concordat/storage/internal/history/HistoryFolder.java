@@ -170,7 +170,7 @@ final class HistoryFolder {
         long bytes = 0;
         int files = 0;
         for (GroupFiles group : groups.values()) {
-            while (group.count() > 0 && limits.expired(group.oldest().written(), now)) {
+            while (limits.expired(group.ageMillis(now))) {
                 delete(group.oldest());
             }
             bytes += group.bytes();
@@ -185,7 +185,7 @@ final class HistoryFolder {
         }
         // By age alone, a busy group would displace the quiet ones. By size alone, removed groups would stay for ever.
         Comparator<GroupFiles> burden = Comparator.comparingDouble(group -> (double) group.bytes()
-                * Math.max(1_000, now - group.oldest().written().last()));
+                * Math.max(1_000, group.ageMillis(now)));
         for (; bytes > allowed || files > MAX_FILES; files--) {
             Held oldest = Collections.max(groups.values(), burden).oldest();
             delete(oldest);

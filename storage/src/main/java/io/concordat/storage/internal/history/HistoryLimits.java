@@ -31,10 +31,10 @@ public record HistoryLimits(long bytes, long ageMillis, long reserve) {
     }
 
     boolean mayAppend(HistorySpan written, long nowMillis) {
-        return ageMillis == 0 || nowMillis - written.first() <= ageMillis / STEPS;
+        return ageMillis == 0 || Math.abs(nowMillis - written.first()) <= ageMillis / STEPS;
     }
 
-    boolean expired(HistorySpan written, long nowMillis) {
-        return ageMillis > 0 && nowMillis - written.last() > ageMillis;
+    boolean expired(long fileAgeMillis) {
+        return ageMillis > 0 && fileAgeMillis > ageMillis;
     }
 }

@@ -150,6 +150,38 @@ class HistoryAppenderTest {
     }
 
     @Test
+    void entriesStillExpireAfterTheClockWasFarAhead() throws Exception {
+        start(8 * MIB, 4 * HOUR);
+        writeWithWrongClock(1, 900 * HOUR);
+        for (int index = 2; index <= 10; index++) {
+            now += HOUR;
+            write(0, index, index);
+        }
+        assertThat(indexes(read(0))).isEqualTo(range(6, 10));
+    }
+
+    @Test
+    void noEntryExpiresEarlyAfterTheClockWasFarBehind() throws Exception {
+        start(8 * MIB, 4 * HOUR);
+        write(0, 1, 1);
+        writeWithWrongClock(2, -900 * HOUR);
+        write(0, 3, 3);
+        assertThat(indexes(read(0))).isEqualTo(range(1, 3));
+    }
+
+    @Test
+    void aBusyGroupDoesNotDisplaceAQuietOneAfterTheClockWasFarAhead() throws Exception {
+        start(MIB, 0);
+        write(1, 1, 2);
+        writeWithWrongClock(1, 900 * HOUR);
+        for (int hour = 0; hour < 4; hour++) {
+            now += HOUR;
+            write(0, hour * 50 + 2, hour * 50 + 51);
+        }
+        assertThat(history.bytes(1)).isPositive();
+    }
+
+    @Test
     void theHistoryShrinksBeforeTheMemberLacksSpace() throws Exception {
         write(0, 1, 400);
         usedByOthers = CAPACITY - RESERVE * 5 / 4 - CAPACITY / 8 - 2 * MIB;
@@ -214,6 +246,12 @@ class HistoryAppenderTest {
     private void write(int group, long first, long last) {
         range(first, last).forEach(index -> history.keep(ORIGIN.forGroup(group, 0), null, entry(index, 10_000)));
         history.writeQueued();
+    }
+
+    private void writeWithWrongClock(long index, long errorMillis) {
+        now += errorMillis;
+        write(0, index, index);
+        now -= errorMillis;
     }
 
     private LogEntry entry(long index, int bytes) {
