@@ -49,6 +49,10 @@ public record TimeArgument(Instant instant, boolean exact) {
         boolean dated = written != null && !written.dates().isEmpty();
         if (!dated) {
             written = WrittenTime.of(withDate(text, now.toLocalDate()));
+            if (written != null && written.zone() != null) {
+                // It may be another day there than on this host.
+                written = WrittenTime.of(withDate(text, LocalDate.ofInstant(now.toInstant(), written.zone())));
+            }
         }
         if (written == null || text.isEmpty()) {
             throw new IllegalArgumentException("'" + text + "' is not a time such as 2030-01-31T14:00:00Z,"

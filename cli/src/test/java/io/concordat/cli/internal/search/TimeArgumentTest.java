@@ -59,6 +59,13 @@ class TimeArgumentTest {
         assertThatThrownBy(() -> TimeArgument.parse(typed, NOW)).hasMessageContaining("such as 2030-01-31T14:00:00Z");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"23:00 UTC", "today 23:00Z", "18:00 America/New_York", "8:00 +09"})
+    void todayIsTheDayInTheWrittenZone(String typed) {
+        ZonedDateTime afterMidnight = ZonedDateTime.parse("2030-02-01T00:30+01:00");
+        assertThat(TimeArgument.parse(typed, afterMidnight).instant()).isEqualTo("2030-01-31T23:00:00Z");
+    }
+
     @Test
     void dayAndMonthAreNotGuessed() {
         assertThatThrownBy(() -> TimeArgument.parse("01/02/2030", NOW))
