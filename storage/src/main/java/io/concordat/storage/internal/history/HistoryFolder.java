@@ -184,8 +184,8 @@ final class HistoryFolder {
             LOG.warn("The disk has no room for log.history, so old entries are deleted early. Enlarge it.");
         }
         // By age alone, a busy group would displace the quiet ones. By size alone, removed groups would stay for ever.
-        Comparator<GroupFiles> burden = Comparator.comparingDouble(group -> (double) group.bytes()
-                * Math.max(1_000, group.ageMillis(now)));
+        Comparator<GroupFiles> burden =
+                Comparator.comparingDouble(group -> (double) group.bytes() * Math.max(1_000, group.ageMillis(now)));
         for (; bytes > allowed || files > MAX_FILES; files--) {
             Held oldest = Collections.max(groups.values(), burden).oldest();
             delete(oldest);
