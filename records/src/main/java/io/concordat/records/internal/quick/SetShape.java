@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A set of scalars, as a sorted list.
  *
- * @param empty makes the set that Jackson would fill, with the same capacity, on which the order of a hash table depends
+ * @param empty makes the set that Jackson would fill, with its capacity, which decides the order of a hash table
  */
 public record SetShape(ListShape list, Comparator<Object> order, Supplier<Set<Object>> empty) implements Shape {
     @Override
