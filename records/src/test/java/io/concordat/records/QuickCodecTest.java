@@ -27,6 +27,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -184,6 +185,23 @@ class QuickCodecTest {
         assertThat(quick.decode(
                         Bytes.fromHex(hex.replace("616b", CborOutput.text(key).toHex()))))
                 .isNull();
+    }
+
+    record Team(Set<String> members, Map<String, Integer> lengths) {}
+
+    @Test
+    void manySimilarTextsGetTheSameOrder() throws MalformedException {
+        Random random = new Random(1);
+        for (int size = 0; size < 100; size++) {
+            Map<String, Integer> lengths = new HashMap<>();
+            while (lengths.size() < size) {
+                StringBuilder name = new StringBuilder("member-".repeat(size % 2));
+                random.ints(random.nextInt(8), 0, 2 + size % 5)
+                        .forEach(i -> name.append("ab\0\u00e4\u20ac\uffff".charAt(i)));
+                lengths.put(name.toString(), name.length());
+            }
+            assertSameBytes(Team.class, new Team(lengths.keySet(), lengths));
+        }
     }
 
     record Rows(List<List<Nothing>> a, String b) {}

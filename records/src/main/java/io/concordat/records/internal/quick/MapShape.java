@@ -22,12 +22,13 @@ public record MapShape(Shape keys, Shape values, Comparator<Object> order, Suppl
     public @Nullable Object write(Object value, ByteWriter out, int depth) throws ReflectiveOperationException {
         List<Map.Entry<?, ?>> entries = new ArrayList<>();
         ((Map<?, ?>) value).forEach((key, part) -> entries.add(new AbstractMap.SimpleImmutableEntry<>(key, part)));
-        if (!SetShape.sortWithoutTies(entries, (a, b) -> order.compare(a.getKey(), b.getKey()))) {
+        List<Map.Entry<?, ?>> sorted = Sorting.withoutTies(entries, Map.Entry::getKey, order);
+        if (sorted == null) {
             return null;
         }
         Map<Object, Object> copy = empty.get();
         out.u8(CborInput.OPEN_MAP);
-        for (Map.Entry<?, ?> entry : entries) {
+        for (Map.Entry<?, ?> entry : sorted) {
             Object key = entry.getKey() == null ? null : keys.write(entry.getKey(), out, depth + 1);
             Object part = entry.getValue() == null ? null : values.write(entry.getValue(), out, depth + 1);
             if (key == null || part == null) {

@@ -18,19 +18,8 @@ import org.jspecify.annotations.Nullable;
 public record SetShape(ListShape list, Comparator<Object> order, Supplier<Set<Object>> empty) implements Shape {
     @Override
     public @Nullable Object write(Object value, ByteWriter out, int depth) throws ReflectiveOperationException {
-        List<Object> sorted = new ArrayList<>((Set<?>) value);
-        return sortWithoutTies(sorted, order) ? of(list.write(sorted, out, depth)) : null;
-    }
-
-    /** Returns false if the order leaves a choice, as between the decimals 1.0 and 1.00. */
-    static <T> boolean sortWithoutTies(List<T> elements, Comparator<? super T> order) {
-        elements.sort(order);
-        for (int i = 1; i < elements.size(); i++) {
-            if (order.compare(elements.get(i - 1), elements.get(i)) == 0) {
-                return false;
-            }
-        }
-        return true;
+        List<Object> sorted = Sorting.withoutTies(new ArrayList<Object>((Set<?>) value), element -> element, order);
+        return sorted == null ? null : of(list.write(sorted, out, depth));
     }
 
     @Override
