@@ -45,7 +45,8 @@ public record MemberCode(MemberLogs logs, MachineCatalog catalog, boolean readOn
     public static ConfigRefused storeWouldChange(GroupDefinition group) {
         return ConfigRefused.usage(
                 "the group " + group.name() + " keeps data in a durable store, which executing its log would change",
-                "no --at, --replies or --machine for this group. Only ClusterRecovery.until replays a store: run it"
+                "--group with another group, or no --at, --replies or --machine for this one."
+                        + " Only ClusterRecovery.until replays a store: run it"
                         + " on copies of the member and its store. `concordat inspect state BACKUP` shows a"
                         + " RocksDbStore");
     }
