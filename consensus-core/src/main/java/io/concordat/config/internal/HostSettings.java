@@ -5,7 +5,8 @@ import java.util.regex.Pattern;
 /** The settings of a real node's process, ports and files. Simulated members and those in memory have none of these. */
 public final class HostSettings {
     private static final Pattern KEYS = Pattern.compile("(disk|form|http|jvm|net|tls)\\..*|listen|signatures|tls"
-            + "|log\\.(store|sync)|etcd\\.(advertise|any-client|certificate|client-ca|key|listen|plain)");
+            + "|log\\.(history|history-age|store|sync)"
+            + "|etcd\\.(advertise|any-client|certificate|client-ca|key|listen|plain)");
 
     private HostSettings() {}
 
