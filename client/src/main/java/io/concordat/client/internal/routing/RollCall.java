@@ -30,6 +30,9 @@ public final class RollCall {
     private static final long LONGEST_PAUSE_NANOS = 1_000_000_000;
     /** For so long, a sign of work explains a silence. One batch of large commands may take seconds. */
     private static final long RECENT_NANOS = 4 * LONGEST_PAUSE_NANOS;
+    /** These explain a silence better than the load does, even while the log grows. */
+    private static final List<String> NOT_SERVING =
+            List.of(Condition.NO_QUORUM, Condition.FAILED, Condition.STATES_DIFFER);
     /** Between these bounds, the pause between two rounds is this part of the silence so far. */
     private static final int PAUSES_PER_SILENCE = 8;
 
@@ -45,7 +48,7 @@ public final class RollCall {
     /** The last reply of each member in the present silence. */
     private final SortedMap<Integer, Reply> replies = new TreeMap<>();
 
-    /** When each voter has last shown that it works, unless it has failed or lost its quorum since. */
+    /** When each voter has last shown that it works, unless it has stopped serving since. */
     private final SortedMap<Integer, Long> workingAt = new TreeMap<>();
     /** The last reply of each voter, also from an earlier silence. */
     private final SortedMap<Integer, Commit> commits = new TreeMap<>();
@@ -224,7 +227,7 @@ public final class RollCall {
                 && before.term == status.getTerm()
                 && now - before.at <= RECENT_NANOS
                 && before.index < status.getCommitIndex();
-        if (status.containsConditions(Condition.NO_QUORUM) || status.containsConditions(Condition.FAILED)) {
+        if (NOT_SERVING.stream().anyMatch(status::containsConditions)) {
             workingAt.remove(voter);
         } else if (advances || status.getAppliedIndex() < status.getCommitIndex()) {
             workingAt.put(voter, now);
