@@ -31,6 +31,7 @@ import io.concordat.simulation.internal.disk.SimulatedDisk;
 import io.concordat.simulation.internal.invariants.DiskImage;
 import io.concordat.simulation.internal.machines.SimulatedKeyedStore;
 import io.concordat.simulation.internal.monitor.ReplicaMonitor;
+import io.concordat.simulation.internal.monitor.StateDamage;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.ProcessCpu;
 import io.concordat.simulation.internal.time.ProcessCpu.Work;
@@ -352,6 +353,10 @@ public final class SimulatedNode {
     }
 
     private void boot(Incarnation next) {
+        List<StateDamage> due = monitors.stream()
+                .map(monitor -> monitor.damage)
+                .filter(StateDamage::pending)
+                .toList();
         try {
             OpenDisk open = disk.open(next);
             SimulatedEpochHost parts = new SimulatedEpochHost(world, this, lasting(next, open));
@@ -368,6 +373,10 @@ public final class SimulatedNode {
                 restartLater(100_000_000, 2_000_000_000);
             } else if (lacksCheckpoint(e) && ifStoreIsNewer != null) {
                 world.time.after(0, null, Activity.CONTROL, ifStoreIsNewer);
+            } else if (refusesReplay(e) && !due.stream().allMatch(StateDamage::pending)) {
+                // The damage has changed the replay of an ended epoch. The refusal advises starting the previous code.
+                due.forEach(damage -> damage.inflict(0));
+                restartLater(100_000_000, 2_000_000_000);
             } else if (!disk.isCorrupt() && !disk.faults().full && !refusesUpgrade(e)) {
                 world.invariants.checks.violated("node-starts", name() + " refuses to start: " + e.getMessage());
             }
@@ -392,6 +401,10 @@ public final class SimulatedNode {
     /** The disk is an older copy. A durable store is not on it, and may have deleted the checkpoints that it names. */
     public void olderThanItsStore(Runnable ifRefused) {
         ifStoreIsNewer = ifRefused;
+    }
+
+    private static boolean refusesReplay(Exception refusal) {
+        return String.valueOf(refusal.getMessage()).contains("executing the log again gives another state");
     }
 
     private static boolean lacksCheckpoint(Exception refusal) {
