@@ -39,8 +39,8 @@ final class InspectLogCommand extends Inspection {
 
     @Option(
             names = "--published",
-            description =
-                    "As --replies, and also list the changes that timers publish. Readable output lists them with --replies too.")
+            description = "As --replies, and also list the changes that timers publish."
+                    + " Readable output lists them with --replies too.")
     private boolean published;
 
     @Override
