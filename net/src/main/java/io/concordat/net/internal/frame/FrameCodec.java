@@ -34,7 +34,7 @@ public final class FrameCodec {
         private static final int COUNTED = 16 << 10;
 
         private static final long WHOLE = Long.MIN_VALUE;
-        private static final @Nullable Frame.Kind[] KINDS = kindsByCode();
+        private static final Frame.@Nullable Kind[] KINDS = kindsByCode();
 
         private final ByteBuffer fixed = ByteBuffer.allocate(Frame.FIXED_LENGTH);
         private final CRC32C crc = new CRC32C();
@@ -202,8 +202,8 @@ public final class FrameCodec {
             return new Frame(kind, fixed.getInt(4), header, payload);
         }
 
-        private static @Nullable Frame.Kind[] kindsByCode() {
-            @Nullable Frame.Kind[] byCode = new Frame.Kind[256];
+        private static Frame.@Nullable Kind[] kindsByCode() {
+            Frame.@Nullable Kind[] byCode = new Frame.Kind[256];
             for (Frame.Kind kind : Frame.Kind.values()) {
                 byCode[kind.code()] = kind;
             }
