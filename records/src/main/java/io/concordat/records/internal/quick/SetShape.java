@@ -19,20 +19,11 @@ public record SetShape(ListShape list, Comparator<Object> order, Supplier<Set<Ob
     @Override
     public @Nullable Object write(Object value, ByteWriter out, int depth) throws ReflectiveOperationException {
         List<Object> sorted = Sorting.withoutTies(new ArrayList<Object>((Set<?>) value), element -> element, order);
-        return sorted == null ? null : of(list.write(sorted, out, depth));
+        return sorted == null ? null : list.write(sorted, out, depth, empty.get());
     }
 
     @Override
     public @Nullable Object read(CborInput in, int depth) throws IOException, ReflectiveOperationException {
-        return of(list.read(in, depth));
-    }
-
-    private @Nullable Object of(@Nullable List<Object> elements) {
-        if (elements == null) {
-            return null;
-        }
-        Set<Object> set = empty.get();
-        set.addAll(elements);
-        return set;
+        return list.read(in, depth, empty.get());
     }
 }
