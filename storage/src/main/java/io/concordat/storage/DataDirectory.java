@@ -5,6 +5,7 @@ import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.runtime.internal.Owner;
+import io.concordat.storage.internal.history.EntryFile;
 import io.concordat.storage.internal.legacy.FormatOneSlots;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final Set<String> IGNORED = Set.of("LOCK", "IDENTITY.part");
 
     /** Each may be a volume of its own. */
-    private static final Set<String> FOLDERS = Set.of("log", "slots", "snapshots");
+    private static final Set<String> FOLDERS = Set.of("log", "slots", "snapshots", EntryFile.FOLDER);
 
     private final Path path;
     private final DirectoryLock lock;

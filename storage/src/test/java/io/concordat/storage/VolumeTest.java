@@ -31,6 +31,13 @@ class VolumeTest {
     }
 
     @Test
+    void anEmptyVolumeForTheHistoryIsNoData() throws IOException {
+        Files.createDirectories(data.resolve("history/lost+found"));
+        StoredNode.first(data).append(3).written().close();
+        assertWhole(data);
+    }
+
+    @Test
     void aSealedNameMayHoldBlanks() throws IOException {
         try (StoredNode node = StoredNode.first(data)) {
             node.append(3).written();
