@@ -76,7 +76,10 @@ public final class VersionOrder {
         return version.matches("[0-9]+(\\.[0-9]+){0,9}");
     }
 
+    /** Without zeros at the end, because "2.0" is not higher than "2". */
     private static BigInteger[] numbers(String version) {
-        return Stream.of(version.split("\\.", -1)).map(BigInteger::new).toArray(BigInteger[]::new);
+        return Stream.of(version.replaceFirst("(\\.0+)+$", "").split("\\.", -1))
+                .map(BigInteger::new)
+                .toArray(BigInteger[]::new);
     }
 }

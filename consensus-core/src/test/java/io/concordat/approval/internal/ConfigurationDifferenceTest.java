@@ -38,6 +38,7 @@ class ConfigurationDifferenceTest {
 
     @ParameterizedTest
     @CsvSource({"2,1,1", "10,9,1", "1.10,1.9,1", "99999999999999999999,1,1", "9,10,0", "1,1.1,0", "b,a,0", "2,1-fix,0"})
+    @CsvSource({"2.0,2,0", "2.0.1,2,1", "2.10,2.1,1"})
     void onlyAPurelyNumericVersionThatFallsGetsAWarning(String from, String to, int warnings) {
         Configuration present = PRESENT.withType("tenant", from);
         assertThat(ConfigurationDifference.between(present, present.next().withType("tenant", to)))
