@@ -313,3 +313,15 @@ tests:
         exp_alerts:
           - exp_labels: {job: concordat, node: "1", severity: critical}
             exp_annotations: {summary: "A certificate of node 1 has expired, so new connections fail. Renew it before any restart."}
+  # A history with an old gap gets a second one.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_history_gaps{job="concordat",node="1",group="bank"}', values: 1x4 2x400}
+    alert_rule_test:
+      - {alertname: ConcordatHistoryGap, eval_time: 4m}
+      - alertname: ConcordatHistoryGap
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: concordat, node: "1", group: bank, severity: warning}
+            exp_annotations: {summary: "The history of node 1 has a new gap in group bank. Check its disk, and take a backup."}
+      - {alertname: ConcordatHistoryGap, eval_time: 370m}

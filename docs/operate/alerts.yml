@@ -130,6 +130,14 @@ groups:
         annotations:
           summary: "At this rate, node {{ or $labels.exported_node $labels.node }} reaches disk.reserve within four hours."
 
+      # A gap stays as long as the files around it, so only a new one counts.
+      - alert: ConcordatHistoryGap
+        expr: concordat_history_gaps > min_over_time(concordat_history_gaps[6h])
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The history of node {{ or $labels.exported_node $labels.node }} has a new gap in group {{ $labels.group }}. Check its disk, and take a backup."
+
       - alert: ConcordatStateNearlyFull
         expr: max by (job, group) (concordat_state_used_ratio) >= 0.8
         for: 1m

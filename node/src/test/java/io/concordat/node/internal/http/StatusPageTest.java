@@ -44,7 +44,9 @@ class StatusPageTest {
     void aNodeShowsTheOtherMembersAndExportsWhatTheAlertsNeed(@TempDir Path home) throws Exception {
         int base = PortAllocator.freeRun(30);
         new ClusterInit(home, "raft", 3, List.of("127.0.0.1"), base, Map.of("http.enabled", "true"), false).write();
-        try (Node one = Concordat.node(home.resolve("node-1")).start();
+        try (Node one = Concordat.node(home.resolve("node-1"))
+                        .set("log.history", "1GiB")
+                        .start();
                 Node two = Concordat.node(home.resolve("node-2")).start()) {
             String json;
             do {
