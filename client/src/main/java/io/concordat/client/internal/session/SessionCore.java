@@ -4,7 +4,6 @@ import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.change.internal.CommandLimits;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
@@ -22,9 +21,7 @@ import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.WakeUp;
-import io.concordat.transport.Frame;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -72,22 +69,17 @@ public final class SessionCore {
 
     private final CommandWindow window;
     final SessionControl control;
-    private final List<SentBundle> inFlight = new ArrayList<>();
+    private final BundlesInFlight inFlight;
     private final SessionPace pace;
     private final TimeoutCause cause;
-    /** Timed out, but an answer may still arrive. */
-    private final List<SentBundle> overdue = new ArrayList<>();
-
     private final WakeUp wakeUp;
     private final FlowControl flow;
     /** Stands for this session in the queue of {@link #flow}. */
     private final Runnable turn = this::pump;
 
-    private long bytesInFlight;
     /** The node that has got the last request, and so sends the events. */
     private int lastNode;
 
-    private boolean goBack;
     private boolean checksLimits;
     private int failures;
     private @Nullable Long missingSince;
@@ -115,6 +107,7 @@ public final class SessionCore {
         this.window = new CommandWindow(context.setup.limits(), held);
         this.flow = context.flow;
         this.pace = new SessionPace(context);
+        this.inFlight = new BundlesInFlight(context, window, pace);
         this.wakeUp = new WakeUp(context.loop, context.clock, this::tick);
         this.control = new SessionControl(context, terms.timeToLive(), terms.openBy());
         this.cause = new TimeoutCause(context, control, this::isOverloaded);
@@ -335,11 +328,7 @@ public final class SessionCore {
             end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session was closed"));
             return;
         }
-        bytesInFlight = flow.answered(bytesInFlight, inFlight);
-        if (goBack && inFlight.isEmpty()) {
-            goBack = false;
-            window.goBack();
-        }
+        inFlight.settle();
         if (pace.mayRetry()) {
             sendWhatIsDue();
         }
@@ -383,7 +372,7 @@ public final class SessionCore {
     }
 
     private void sendWhatIsDue() {
-        boolean commands = control.state().isRegistered() && !goBack && window.hasUnsent() && pace.room(inFlight) > 0;
+        boolean commands = control.state().isRegistered() && window.hasUnsent() && inFlight.room() > 0;
         Bundle due = control.due(window, use == Use.RECEIPT ? 0 : window.acknowledged(), events.acknowledged());
         if (!commands && due == null) {
             return;
@@ -394,27 +383,20 @@ public final class SessionCore {
         }
         if (due != null) {
             boolean optional = due.kind() == Bundle.Kind.CLOSE && control.closeIsOptional;
-            leader.send(optional ? Messages.optionalClose(context.setup.group(), due) : frame(due, giveUpAt()));
+            leader.send(
+                    optional ? Messages.optionalClose(context.setup.group(), due) : inFlight.frame(due, giveUpAt()));
             control.sent(leader, due.kind());
             lastNode = leader.node();
         }
-        for (int room = pace.room(inFlight); commands && room > 0 && flow.admits(turn); room = pace.room(inFlight)) {
+        for (int room = inFlight.room(); commands && room > 0 && flow.admits(turn); room = inFlight.room()) {
             delivery.deliver(window.shed(context.now(), room, answerNanos(), pace.share()));
             CommandWindow.Sending next = window.nextSending(room, context.transfers.bundleBytes());
             if (next == null) {
                 break;
             }
             Bundle bundle = next.unanswered() != null ? next.unanswered() : sign(next);
-            int bytes = bundle.encoded().length();
-            bytesInFlight += bytes;
-            long queued = flow.sent(bytes);
-            long giveUpAt = context.now() + attemptOfBundles() + context.transfers.beforeCopy(queued);
-            long aloneUntil = context.transfers.aloneUntil(
-                    context.now(), context.setup.timeouts().alone(), queued, next.deadline());
-            inFlight.add(new SentBundle(leader, bundle, context.now(), queued, aloneUntil, giveUpAt, false));
             lastNode = leader.node();
-            pace.sent();
-            leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt)), id(), next.first(), aloneUntil);
+            inFlight.send(leader, bundle, next.deadline());
         }
     }
 
@@ -436,14 +418,6 @@ public final class SessionCore {
                 window.acknowledged(),
                 events.acknowledged(),
                 context::sign);
-    }
-
-    private Frame frame(Bundle bundle, long deadline) {
-        return Messages.bundle(context.setup.group(), bundle, context.timeoutMillis(deadline));
-    }
-
-    private long attemptOfBundles() {
-        return pace.attemptNanos() * CommandLimits.timeoutFactor(bytesInFlight);
     }
 
     private long giveUpAt() {
@@ -495,20 +469,11 @@ public final class SessionCore {
 
     private void answered(GroupConnection from, Answer.Results results) throws MalformedException {
         if (results.failure().none()) {
-            boolean newest = false;
-            for (SentBundle sent : inFlight) {
-                newest |= sent.connection() == from && sent.covers(results.first());
-            }
-            SentBundle timed = measure(from, results.first());
-            if (timed != null && !timed.begun()) {
-                pace.answered(timed.sentAt(), window.timeoutOf(timed.first()), inFlight);
-            }
+            boolean newest = inFlight.awaits(from, results.first());
+            inFlight.timeAnswer(from, results.first());
             window.servedAt(Math.max(context.now(), pace.nextBundleAt(0)));
             List<PendingCommand> decided = window.resolve(results.first(), results.outcomes());
-            inFlight.removeIf(sent -> window.resolved(sent.first(), sent.count()));
-            overdue.removeIf(sent -> window.resolved(sent.first(), sent.count()));
-            inFlight.replaceAll(sent ->
-                    sent.connection() == from && sent.covers(results.first()) ? sent.restSoon(context.now()) : sent);
+            inFlight.resolved(from, results.first());
             missingSince = null;
             succeeded(from, newest);
             if (window.isEmpty()) {
@@ -518,43 +483,26 @@ public final class SessionCore {
             }
             return;
         }
-        for (SentBundle sent : inFlight) {
-            if (sent.connection() == from && sent.first() == results.first()) {
-                giveUp(sent);
-                ErrorCode code = results.failure().error();
-                if (code == ErrorCode.BUSY) {
-                    pace.waited(sent.sentAt());
-                }
-                if (router.routing().provesNothingHappened(results.failure())) {
-                    window.nothingHappened(sent.first(), certainCount(sent));
-                }
-                // An overloaded node names a pause. It may have taken another copy, which it would not recognize.
-                if (code == ErrorCode.GAP
-                        || (code == ErrorCode.BUSY && results.failure().retryAfterMillis() == 0)) {
-                    window.signAnew(sent.first());
-                }
-                failed(from, results.failure(), code);
-                if (code == ErrorCode.GAP && sent.first() <= window.acknowledged() + 1) {
-                    answeredCommandsAreMissing();
-                }
-                return;
-            }
+        SentBundle sent = inFlight.refused(from, results.first());
+        if (sent == null) {
+            return;
         }
-    }
-
-    /** An answer may belong to any copy of a bundle, so the first one is timed. Returns that one. */
-    private @Nullable SentBundle measure(GroupConnection from, long first) {
-        for (List<SentBundle> bundles : List.of(overdue, inFlight)) {
-            for (SentBundle sent : bundles) {
-                if (sent.connection() == from && sent.first() == first) {
-                    long now = context.now();
-                    context.transfers.waited(
-                            sent.queued(), now - sent.sentAt(), sent.aloneUntil() - sent.sentAt(), from.primary(), now);
-                    return sent;
-                }
-            }
+        ErrorCode code = results.failure().error();
+        if (code == ErrorCode.BUSY) {
+            pace.waited(sent.sentAt());
         }
-        return null;
+        if (router.routing().provesNothingHappened(results.failure())) {
+            window.nothingHappened(sent.first(), inFlight.certainCount(sent));
+        }
+        // An overloaded node names a pause. It may have taken another copy, which it would not recognize.
+        if (code == ErrorCode.GAP
+                || (code == ErrorCode.BUSY && results.failure().retryAfterMillis() == 0)) {
+            window.signAnew(sent.first());
+        }
+        failed(from, results.failure(), code);
+        if (code == ErrorCode.GAP && sent.first() <= window.acknowledged() + 1) {
+            answeredCommandsAreMissing();
+        }
     }
 
     /**
@@ -570,14 +518,6 @@ public final class SessionCore {
                     "the cluster has lost commands of this session that it had already answered, so it must have been"
                             + " started from an older copy of its data"));
         }
-    }
-
-    /** A failure names only the first number. It may answer an earlier, shorter bundle with the same first number. */
-    private int certainCount(SentBundle sent) {
-        return overdue.stream()
-                .filter(other -> other.connection() == sent.connection() && other.first() == sent.first())
-                .mapToInt(SentBundle::count)
-                .reduce(sent.count(), Math::min);
     }
 
     private void answered(GroupConnection from, Answer.Control reply) {
@@ -649,23 +589,8 @@ public final class SessionCore {
         }
     }
 
-    /** The results of {@code sent} are no longer awaited, so its commands are sent again. */
-    private void giveUp(SentBundle sent) {
-        inFlight.remove(sent);
-        goBack = true;
-        if (!sent.begun()) {
-            window.repeatUnchanged(sent.bundle());
-        }
-    }
-
     public void connectionLost(GroupConnection connection) {
-        inFlight.stream()
-                .filter(sent -> sent.connection() == connection)
-                .toList()
-                .forEach(this::giveUp);
-        overdue.removeIf(sent -> sent.connection() == connection);
-        // A member that has restarted holds no bundle.
-        inFlight.replaceAll(sent -> sent.awaitedAtMost(attemptOfBundles()));
+        inFlight.connectionLost(connection);
         control.connectionLost(connection);
         identify();
         pump();
@@ -681,12 +606,7 @@ public final class SessionCore {
 
     /** The next {@link #pump} sends to {@code leader} what waits at other nodes. Those may still answer. */
     public void follow(int leader) {
-        for (SentBundle sent : List.copyOf(inFlight)) {
-            if (sent.connection().node() != leader) {
-                giveUp(sent);
-                overdue.add(sent);
-            }
-        }
+        inFlight.follow(leader);
         control.follow(leader);
         if (lastNode != leader) {
             identify();
@@ -707,9 +627,7 @@ public final class SessionCore {
 
     /** The next {@link #pump} sends again all that is in flight. It may have been executed in the old epoch. */
     public void epochBegan() {
-        overdue.addAll(inFlight);
-        inFlight.clear();
-        goBack = true;
+        inFlight.epochBegan();
         control.nothingUnderWay();
         identify();
         useLimits();
@@ -723,16 +641,7 @@ public final class SessionCore {
 
     private void tick() {
         long now = context.now();
-        for (SentBundle sent : List.copyOf(inFlight)) {
-            if (sent.giveUpAt() <= now) {
-                giveUp(sent);
-                overdue.add(sent);
-                if (!sent.begun()) {
-                    measure(sent.connection(), sent.first());
-                    pace.unanswered();
-                }
-            }
-        }
+        inFlight.expire(now);
         control.tick(now);
         if (window.earliestDeadline() <= now) {
             expire(now);
@@ -771,15 +680,9 @@ public final class SessionCore {
 
     private void rearm() {
         long next = Math.min(window.earliestDeadline(), control.nextMoment());
-        for (SentBundle sent : inFlight) {
-            next = Math.min(next, sent.giveUpAt());
-        }
-        if (!pace.mayRetry() && (window.hasUnsent() || goBack || control.waiting())) {
+        next = Math.min(next, inFlight.nextMoment());
+        if (!pace.mayRetry() && (window.hasUnsent() || inFlight.mustGoBack() || control.waiting())) {
             next = Math.min(next, pace.retryAt());
-        }
-        long paced = pace.nextBundleAt(inFlight.size());
-        if (window.hasUnsent() && paced > context.now()) {
-            next = Math.min(next, paced);
         }
         if (next != Long.MAX_VALUE) {
             wakeUp.by(next);
@@ -792,8 +695,7 @@ public final class SessionCore {
             return;
         }
         ended = why;
-        inFlight.clear();
-        bytesInFlight = flow.answered(bytesInFlight, inFlight);
+        inFlight.abandon();
         wakeUp.cancel();
         flow.remove(turn);
         table.remove(this);

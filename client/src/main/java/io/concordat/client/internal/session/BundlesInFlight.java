@@ -1,0 +1,206 @@
+package io.concordat.client.internal.session;
+
+import io.concordat.batch.Bundle;
+import io.concordat.change.internal.CommandLimits;
+import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.GroupConnection;
+import io.concordat.client.internal.link.Messages;
+import io.concordat.client.internal.link.SentBundle;
+import io.concordat.transport.Frame;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bundles of commands that one session has sent, until they are answered or given up. Once one is given up, the
+ * session waits for the others and then goes back to the first command without a result. Confined to the loop.
+ */
+final class BundlesInFlight {
+    private final ClientContext context;
+    private final CommandWindow window;
+    private final SessionPace pace;
+    /** In the order of their numbers. */
+    private final List<SentBundle> awaited = new ArrayList<>();
+    /** Timed out, but an answer may still arrive. */
+    private final List<SentBundle> overdue = new ArrayList<>();
+
+    private long bytes;
+    private boolean goBack;
+
+    BundlesInFlight(ClientContext context, CommandWindow window, SessionPace pace) {
+        this.context = context;
+        this.window = window;
+        this.pace = pace;
+    }
+
+    boolean isEmpty() {
+        return awaited.isEmpty();
+    }
+
+    /** How many commands the next bundle may take; 0 if none may be sent now. */
+    int room() {
+        return goBack ? 0 : pace.room(awaited);
+    }
+
+    boolean mustGoBack() {
+        return goBack;
+    }
+
+    /** Frees the room of the bundles that are no longer awaited, and goes back if it is time to. */
+    void settle() {
+        bytes = context.flow.answered(bytes, awaited);
+        if (goBack && awaited.isEmpty()) {
+            goBack = false;
+            window.goBack();
+        }
+    }
+
+    /** {@code deadline}: when the last caller stops waiting. */
+    void send(GroupConnection leader, Bundle bundle, long deadline) {
+        int size = bundle.encoded().length();
+        bytes += size;
+        long queued = context.flow.sent(size);
+        long giveUpAt = context.now() + attemptNanos() + context.transfers.beforeCopy(queued);
+        long aloneUntil = context.transfers.aloneUntil(
+                context.now(), context.setup.timeouts().alone(), queued, deadline);
+        awaited.add(new SentBundle(leader, bundle, context.now(), queued, aloneUntil, giveUpAt, false));
+        pace.sent();
+        leader.sendCommands(
+                frame(bundle, Math.min(deadline, giveUpAt)), bundle.session(), bundle.firstNumber(), aloneUntil);
+    }
+
+    Frame frame(Bundle bundle, long deadline) {
+        return Messages.bundle(context.setup.group(), bundle, context.timeoutMillis(deadline));
+    }
+
+    private long attemptNanos() {
+        return pace.attemptNanos() * CommandLimits.timeoutFactor(bytes);
+    }
+
+    boolean awaits(GroupConnection from, long number) {
+        for (SentBundle sent : awaited) {
+            if (sent.connection() == from && sent.covers(number)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Results from the number {@code first} on have arrived. Call this before the window stores them. */
+    void timeAnswer(GroupConnection from, long first) {
+        SentBundle timed = measure(from, first);
+        if (timed != null && !timed.begun()) {
+            pace.answered(timed.sentAt(), window.timeoutOf(timed.first()), awaited);
+        }
+    }
+
+    /** The window has stored results from the number {@code first} on. */
+    void resolved(GroupConnection from, long first) {
+        awaited.removeIf(sent -> window.resolved(sent.first(), sent.count()));
+        overdue.removeIf(sent -> window.resolved(sent.first(), sent.count()));
+        awaited.replaceAll(
+                sent -> sent.connection() == from && sent.covers(first) ? sent.restSoon(context.now()) : sent);
+    }
+
+    /** Gives up the bundle that begins with {@code first} and returns it; null if none is awaited. */
+    @Nullable
+    SentBundle refused(GroupConnection from, long first) {
+        SentBundle sent = find(awaited, from, first);
+        if (sent != null) {
+            giveUp(sent);
+        }
+        return sent;
+    }
+
+    /** A failure names only the first number. It may answer an earlier, shorter bundle with the same first number. */
+    int certainCount(SentBundle sent) {
+        return overdue.stream()
+                .filter(other -> other.connection() == sent.connection() && other.first() == sent.first())
+                .mapToInt(SentBundle::count)
+                .reduce(sent.count(), Math::min);
+    }
+
+    /** An answer may belong to any copy of a bundle, so the first one is timed. Returns that one. */
+    private @Nullable SentBundle measure(GroupConnection from, long first) {
+        SentBundle late = find(overdue, from, first);
+        SentBundle sent = late != null ? late : find(awaited, from, first);
+        if (sent != null) {
+            long now = context.now();
+            context.transfers.waited(
+                    sent.queued(), now - sent.sentAt(), sent.aloneUntil() - sent.sentAt(), from.primary(), now);
+        }
+        return sent;
+    }
+
+    private static @Nullable SentBundle find(List<SentBundle> bundles, GroupConnection from, long first) {
+        for (SentBundle sent : bundles) {
+            if (sent.connection() == from && sent.first() == first) {
+                return sent;
+            }
+        }
+        return null;
+    }
+
+    /** The results of {@code sent} are no longer awaited, so its commands are sent again. */
+    private void giveUp(SentBundle sent) {
+        awaited.remove(sent);
+        goBack = true;
+        if (!sent.begun()) {
+            window.repeatUnchanged(sent.bundle());
+        }
+    }
+
+    void connectionLost(GroupConnection connection) {
+        awaited.stream()
+                .filter(sent -> sent.connection() == connection)
+                .toList()
+                .forEach(this::giveUp);
+        overdue.removeIf(sent -> sent.connection() == connection);
+        // A member that has restarted holds no bundle.
+        awaited.replaceAll(sent -> sent.awaitedAtMost(attemptNanos()));
+    }
+
+    /** Gives up what waits at other nodes than {@code leader}. */
+    void follow(int leader) {
+        for (SentBundle sent : List.copyOf(awaited)) {
+            if (sent.connection().node() != leader) {
+                giveUp(sent);
+                overdue.add(sent);
+            }
+        }
+    }
+
+    void epochBegan() {
+        overdue.addAll(awaited);
+        awaited.clear();
+        goBack = true;
+    }
+
+    void expire(long now) {
+        for (SentBundle sent : List.copyOf(awaited)) {
+            if (sent.giveUpAt() <= now) {
+                giveUp(sent);
+                overdue.add(sent);
+                if (!sent.begun()) {
+                    measure(sent.connection(), sent.first());
+                    pace.unanswered();
+                }
+            }
+        }
+    }
+
+    /** When a bundle expires, or the pace lets waiting commands leave; {@link Long#MAX_VALUE} for never. */
+    long nextMoment() {
+        long paced = pace.nextBundleAt(awaited.size());
+        long next = window.hasUnsent() && paced > context.now() ? paced : Long.MAX_VALUE;
+        for (SentBundle sent : awaited) {
+            next = Math.min(next, sent.giveUpAt());
+        }
+        return next;
+    }
+
+    void abandon() {
+        awaited.clear();
+        bytes = context.flow.answered(bytes, awaited);
+    }
+}
