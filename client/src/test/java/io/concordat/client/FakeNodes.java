@@ -232,6 +232,12 @@ final class FakeNodes implements ClientDialer {
                 Bytes.EMPTY));
     }
 
+    /** The bundle was ordered at {@code index}, and refused when it was executed. */
+    void refuseInLog(Arrived what, String code, long index) {
+        Bytes header = Protobuf.encode(head(what).proto().setError(code).setIndex(index));
+        what.wire.say(Frame.of(Frame.Kind.REPLIES, 0, header, Bytes.EMPTY));
+    }
+
     /** {@code index}: a log index that the client may use. */
     void stale(Arrived what, long index) {
         what.wire.say(Frame.of(

@@ -488,7 +488,7 @@ public final class ClientCore {
             rejections.remove(connection.node());
             context.errors.opened(connection.node());
             if (router.routing().opened(connection.node())) {
-                sessions.all().forEach(session -> session.connectionLost(connection));
+                sessions.all().forEach(session -> session.voterConnected(connection));
             }
             pump();
         }

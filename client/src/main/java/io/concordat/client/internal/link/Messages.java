@@ -231,7 +231,7 @@ public final class Messages {
             }
         }
 
-        /** The results of the commands from {@code first} on, or a failure. */
+        /** The results of the commands from {@code first} on, or a failure, which has a position if it was ordered. */
         record Results(Bytes session, long first, List<Outcome> outcomes, Failure failure, long position)
                 implements Answer {
             public Results(Bytes session, long first, List<Outcome> outcomes, Failure failure) {
@@ -355,7 +355,7 @@ public final class Messages {
                         "replies begin with the impossible number " + Long.toUnsignedString(first));
             }
             if (!failure.none()) {
-                return new Results(session, first, List.of(), failure);
+                return new Results(session, first, List.of(), failure, in.getIndex());
             }
             int count = in.getCount();
             if (count < 1 || count > limits.bundleCommands()) {

@@ -41,8 +41,12 @@ final class QuorumConnection implements GroupConnection {
 
     private final Map<RequestKey, Boolean> decided = bounded(MAX_DECIDED);
 
-    /** Identifies what was asked, to ignore answers after the first decision. */
-    private record RequestKey(Bytes session, long number, int count) {}
+    /**
+     * Identifies what was asked, to ignore answers after the first decision.
+     *
+     * @param refusedAt the log index of a refusal. The slower members report it too, and must not refuse the retry
+     */
+    private record RequestKey(Bytes session, long number, int count, long refusedAt) {}
 
     QuorumConnection(PrimaryFirst primaryFirst) {
         this.primaryFirst = primaryFirst;
@@ -132,8 +136,9 @@ final class QuorumConnection implements GroupConnection {
             return List.of();
         }
         Answer plain = withoutHints(answer, position.getAsLong());
-        if (subject != null) {
-            decided.put(subject, true);
+        RequestKey vouched = subject(plain);
+        if (vouched != null) {
+            decided.put(vouched, true);
         }
         if (plain instanceof Answer.Results results) {
             primaryFirst.decided(results);
@@ -188,10 +193,13 @@ final class QuorumConnection implements GroupConnection {
 
     private static @Nullable RequestKey subject(Answer answer) {
         if (answer instanceof Answer.Results r && r.failure().none()) {
-            return new RequestKey(r.session(), r.first(), r.outcomes().size());
+            return new RequestKey(r.session(), r.first(), r.outcomes().size(), 0);
+        }
+        if (answer instanceof Answer.Results r && r.position() > 0) {
+            return new RequestKey(r.session(), r.first(), 0, r.position());
         }
         if (answer instanceof Answer.QueryAnswer q && q.failure().none()) {
-            return new RequestKey(Bytes.EMPTY, q.id(), 0);
+            return new RequestKey(Bytes.EMPTY, q.id(), 0, 0);
         }
         return null;
     }

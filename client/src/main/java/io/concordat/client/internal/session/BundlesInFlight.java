@@ -23,6 +23,8 @@ final class BundlesInFlight {
     private final List<SentBundle> awaited = new ArrayList<>();
     /** Timed out, but an answer may still arrive. */
     private final List<SentBundle> overdue = new ArrayList<>();
+    /** The PBFT voters that have connected since the last bundle left. */
+    private final List<GroupConnection> newVoters = new ArrayList<>();
 
     private long bytes;
     private boolean goBack;
@@ -57,6 +59,7 @@ final class BundlesInFlight {
 
     /** {@code deadline}: when the last caller stops waiting. */
     void send(GroupConnection leader, Bundle bundle, long deadline) {
+        repeatToNewVoters();
         int size = bundle.encoded().length();
         bytes += size;
         long queued = context.flow.sent(size);
@@ -67,6 +70,22 @@ final class BundlesInFlight {
         pace.sent();
         leader.sendCommands(
                 frame(bundle, Math.min(deadline, giveUpAt)), bundle.session(), bundle.firstNumber(), aloneUntil);
+    }
+
+    /**
+     * One of them may be the primary. Without the earlier bundles it would order the next one in vain, and after an
+     * outage that one holds the whole backlog. The copies wait for it, so that a voter cannot fill the client's link by
+     * reconnecting.
+     */
+    private void repeatToNewVoters() {
+        for (GroupConnection voter : newVoters) {
+            for (SentBundle sent : awaited) {
+                if (sent.aloneUntil() <= context.now()) {
+                    voter.send(frame(sent.bundle(), sent.giveUpAt()));
+                }
+            }
+        }
+        newVoters.clear();
     }
 
     Frame frame(Bundle bundle, long deadline) {
@@ -150,7 +169,14 @@ final class BundlesInFlight {
         }
     }
 
+    void voterConnected(GroupConnection voter) {
+        if (!awaited.isEmpty()) {
+            newVoters.add(voter);
+        }
+    }
+
     void connectionLost(GroupConnection connection) {
+        newVoters.removeIf(voter -> !voter.open());
         awaited.stream()
                 .filter(sent -> sent.connection() == connection)
                 .toList()

@@ -589,6 +589,12 @@ public final class SessionCore {
         }
     }
 
+    /** Under PBFT. What the voter has got over an earlier connection counts as lost. */
+    public void voterConnected(GroupConnection voter) {
+        inFlight.voterConnected(voter);
+        connectionLost(voter);
+    }
+
     public void connectionLost(GroupConnection connection) {
         inFlight.connectionLost(connection);
         control.connectionLost(connection);
