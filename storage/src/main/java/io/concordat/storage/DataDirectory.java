@@ -141,7 +141,12 @@ public final class DataDirectory implements AutoCloseable {
         Path file = path.resolve("IDENTITY");
         if (!Files.exists(file)) {
             if (!isEmpty(path) && !LogStore.holdsLog(path)) {
-                throw new StorageException(ErrorCode.STORAGE_FAILED, path + " holds data but no IDENTITY");
+                throw new StorageException(
+                        ErrorCode.STORAGE_FAILED,
+                        Advice.with(
+                                path + " holds data but no IDENTITY and no log",
+                                "Check which volumes are mounted at and below it. " + Advice.FETCH_AGAIN
+                                        + " A volume at data/history counts too."));
             }
             if (isEmpty(path)) {
                 LOG.warn(

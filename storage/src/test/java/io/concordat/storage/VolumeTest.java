@@ -38,6 +38,18 @@ class VolumeTest {
     }
 
     @Test
+    void aReplacedDiskOpensOnceTheOldHistoryIsMovedAside(@TempDir Path aside) throws IOException {
+        Path old = Files.createDirectories(data.resolve("history/0"));
+        Files.writeString(old.resolve("entries"), "old");
+        assertThatThrownBy(() -> StoredNode.next(data)).hasMessageContainingAll("aside", "data/history");
+
+        Files.move(old, aside.resolve("0"));
+
+        StoredNode.next(data).close();
+        assertThat(data.resolve("IDENTITY")).exists();
+    }
+
+    @Test
     void aSealedNameMayHoldBlanks() throws IOException {
         try (StoredNode node = StoredNode.first(data)) {
             node.append(3).written();
