@@ -50,6 +50,11 @@ final class ChangeSeries {
         return new Fault(description, this::end, () -> changes.getAndSet(0));
     }
 
+    /** Whether its fault lasts, and has changed nothing so far. */
+    synchronized boolean awaitsChange() {
+        return plan != null && failure == null && changes.get() == 0;
+    }
+
     private synchronized void end() throws IOException {
         plan = null;
         if (failure != null) {

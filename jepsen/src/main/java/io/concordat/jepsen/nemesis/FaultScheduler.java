@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ public final class FaultScheduler {
     private static final Duration LONGEST_WITHOUT_ANSWER = Duration.ofSeconds(15);
 
     private static final Duration LONGEST_CATCH_UP = Duration.ofSeconds(60);
+    private static final Duration LONGEST_CHANGE = Duration.ofSeconds(30);
 
     private final NemesisContext context;
     private final Listener listener;
@@ -186,12 +188,19 @@ public final class FaultScheduler {
         if (timer.active != null) {
             clock.await(stop, intervals.shortest.toNanos());
         }
+        // A change that takes effect after its fault has ended does not count for it.
+        long changedBy = clock.nanos() + LONGEST_CHANGE.toNanos();
+        waitWhile(() -> context.awaitsChange() && clock.nanos() - changedBy < 0);
         awaitAnswers();
         heal(timer);
     }
 
     private void awaitAnswers() throws InterruptedException {
-        while (failure == null && timers.stream().anyMatch(this::needsAnswer)) {
+        waitWhile(() -> timers.stream().anyMatch(this::needsAnswer));
+    }
+
+    private void waitWhile(BooleanSupplier condition) throws InterruptedException {
+        while (failure == null && condition.getAsBoolean()) {
             if (clock.await(stop, RETRY.toNanos())) {
                 return;
             }

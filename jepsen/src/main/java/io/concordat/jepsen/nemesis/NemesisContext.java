@@ -213,6 +213,10 @@ public final class NemesisContext {
         return series.computeIfAbsent(nemesis, name -> new ChangeSeries(cluster.administrators()));
     }
 
+    boolean awaitsChange() {
+        return series.values().stream().anyMatch(ChangeSeries::awaitsChange);
+    }
+
     /** From now on either protocol may be in force. */
     void switchProtocols() {
         switchesProtocols = true;

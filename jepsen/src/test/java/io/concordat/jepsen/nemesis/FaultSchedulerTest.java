@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,7 @@ class FaultSchedulerTest {
     private Duration time = TIME;
     private Duration outage = Duration.ZERO;
     private long now;
+    private Runnable timePassed = () -> {};
 
     private final SchedulerClock clock = new SchedulerClock() {
         @Override
@@ -50,6 +52,7 @@ class FaultSchedulerTest {
         @Override
         public boolean await(CountDownLatch stop, long nanos) {
             now += Math.max(0, nanos);
+            timePassed.run();
             return false;
         }
     };
@@ -102,6 +105,39 @@ class FaultSchedulerTest {
                 .anyMatch(partition -> !during(partition).isEmpty())
                 .allSatisfy(partition -> assertThat(during(partition))
                         .noneMatch(other -> partition.target().startsWith(other.target())));
+    }
+
+    @Test
+    void aNamedFaultThatMakesChangesLastsUntilOneHasTakenEffect() throws IOException, InterruptedException {
+        CompletableFuture<Boolean> changed = new CompletableFuture<>();
+        CompletableFuture<Boolean> continued = new CompletableFuture<>();
+        timePassed = () -> {
+            if (now > TIME.multipliedBy(10).toNanos()) {
+                changed.complete(true);
+                continued.join();
+            }
+        };
+        try {
+            run(true, changing(changed::join, () -> continued.complete(true)));
+        } finally {
+            changed.complete(false);
+        }
+        assertThat(first.get("changes").signs()).isPositive();
+        assertThat(lasted.get("changes")).isLessThan(TIME.multipliedBy(11));
+    }
+
+    @Test
+    void aRunDoesNotWaitForEverForAChange() throws IOException, InterruptedException {
+        run(true, changing(() -> false));
+        assertThat(first.get("changes").signs()).isZero();
+        assertThat(lasted.get("changes")).isLessThan(Duration.ofMinutes(1));
+    }
+
+    private static Nemesis changing(ChangeSeries.Step... steps) {
+        return Nemesis.of(
+                "changes",
+                "",
+                (context, target) -> Optional.of(context.series("changes").begin(target, () -> List.of(steps))));
     }
 
     private List<FaultSpan> during(FaultSpan fault) {
