@@ -12,6 +12,7 @@ import io.concordat.node.internal.restore.FloorChoice;
 import io.concordat.node.internal.restore.ServiceDump;
 import io.concordat.node.internal.restore.SuccessorCluster;
 import io.concordat.node.internal.restore.SuccessorDirectory;
+import io.concordat.node.internal.restore.UnfinishedRestore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +53,7 @@ public final class ClusterImport {
      */
     public static RestoredCluster from(Path file, ClusterInit layout, long leastFloor, Consumer<String> warnings)
             throws IOException {
+        UnfinishedRestore.clear(layout.directory());
         ClusterInit.requireNew(layout.directory());
         long floor = new FloorChoice(Instant.now(), leastFloor, warnings).after(0);
         // Init checks the options, and makes the settings and the files of clients and nodes.

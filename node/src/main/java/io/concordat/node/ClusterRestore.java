@@ -36,6 +36,7 @@ import io.concordat.node.internal.restore.BackupSnapshots;
 import io.concordat.node.internal.restore.FloorChoice;
 import io.concordat.node.internal.restore.SuccessorCluster;
 import io.concordat.node.internal.restore.SuccessorDirectory;
+import io.concordat.node.internal.restore.UnfinishedRestore;
 import io.concordat.remote.Backup;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -152,6 +153,7 @@ public final class ClusterRestore {
      * @throws ConfigRefused if the backup is damaged or an option is wrong; then nothing was written
      */
     public RestoredCluster into(Path directory) throws IOException {
+        UnfinishedRestore.clear(directory);
         ClusterInit.requireNew(directory);
         try (BackupFile backup = BackupFile.open(file)) {
             BackupSnapshots snapshots = new BackupSnapshots(backup);

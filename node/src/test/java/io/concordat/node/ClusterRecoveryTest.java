@@ -25,6 +25,8 @@ import io.concordat.services.lock.LockRequest;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -44,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -237,11 +240,15 @@ class ClusterRecoveryTest {
     void aRecoveryThatDiesAfterEveryStepIsFinishedByTheNextRunAndKeepsTheOldMember() throws Exception {
         TicketCluster cluster = stoppedWithSevenOrders();
         Path node = cluster.home(1);
+        Path settings = node.resolve(NodeFile.NAME);
+        Files.writeString(settings, Files.readString(settings), StandardCharsets.UTF_16);
+        Files.delete(node.resolve(ClusterFile.NAME));
+        Files.createSymbolicLink(node.resolve(ClusterFile.NAME), Path.of("..", ClusterFile.NAME));
         Map<Path, Hash> before = files(node);
         String old = cluster.file().id().toHex();
 
         assertThatThrownBy(() -> dyingAfter(0, node)).isInstanceOf(CancellationException.class);
-        assertThat(files(node)).containsAllEntriesOf(before);
+        assertThat(files(node)).isEqualTo(before);
         int deaths = 0;
         RestoredCluster made = null;
         while (made == null) {
@@ -259,6 +266,81 @@ class ClusterRecoveryTest {
                 .isEqualTo(before);
         try (cluster) {
             assertThat(cluster.startAll().add(0)).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void anObstacleIsFoundBeforehandAndALaterOneOnlyDelaysTheRecovery() throws Exception {
+        TicketCluster cluster = stoppedWithSevenOrders();
+        Path node = cluster.home(1);
+        Path obstacle = Files.createFile(
+                node.resolve("before-recovery-" + cluster.file().id().toHex().substring(0, 8)));
+        assertRefused(node, obstacle + " is not a directory");
+        Files.delete(obstacle);
+
+        assertThatThrownBy(() -> dyingAfter(5, node)).isInstanceOf(CancellationException.class);
+        Path later = Files.createDirectory(cluster.directory.resolve("cluster.toml.part"));
+        assertThatThrownBy(recovery(node)::run)
+                .hasMessageContainingAll("nothing is lost", "cluster.toml.part", "`concordat recover " + node);
+        Files.delete(later);
+
+        ClusterRecovery.of(node).run();
+        try (cluster) {
+            assertThat(cluster.startAll().add(0)).isEqualTo(7);
+        }
+    }
+
+    @Test
+    @Tag("root")
+    void volumesThatWouldStopTheRecoveryHalfwayAreRefused() throws Exception {
+        Path small = Files.createDirectory(home.resolve("c"));
+        assumeTrue(succeeds("mount", "-t", "tmpfs", "-o", "size=900m", "tmpfs", small), "needs root, to mount a tmpfs");
+        try {
+            TicketCluster cluster = stoppedWithSevenOrders();
+            Path node = cluster.home(1);
+            Path volume = Files.createDirectory(home.resolve("volume"));
+            Path history = Files.createSymbolicLink(node.resolve("data/history"), volume);
+            Path old = history.resolve("0-000000000001");
+            // The second size would fit, but leave less than disk.reserve.
+            for (long mib : List.of(1_000L, 800L)) {
+                try (RandomAccessFile sparse = new RandomAccessFile(old.toFile(), "rw")) {
+                    sparse.setLength(mib << 20);
+                }
+                assertRefused(node, "move the files in " + history);
+            }
+            Files.move(old, home.resolve("aside"));
+
+            Path key = node.resolve(NodeFile.KEY_FILE);
+            assertThat(succeeds("mount", "--bind", key, key)).isTrue();
+            assertRefused(node, key + " is mounted");
+            assertThat(succeeds("umount", key)).isTrue();
+
+            Path slots = node.resolve("data/slots");
+            assertThat(succeeds("mount", "--bind", "-o", "ro", slots, slots)).isTrue();
+            assertRefused(node, slots + " cannot be changed");
+            assertThat(succeeds("mount", "-o", "remount,bind,rw", slots)).isTrue();
+
+            recovery(node).run();
+            try (cluster) {
+                assertThat(cluster.startAll().add(1)).isEqualTo(8);
+            }
+        } finally {
+            assertThat(succeeds("umount", "-l", small)).isTrue();
+        }
+    }
+
+    private static void assertRefused(Path node, String reason) throws IOException {
+        Map<Path, Hash> before = files(node);
+        assertThatThrownBy(recovery(node)::run).hasMessageContainingAll(reason, "nothing was changed");
+        assertThat(files(node)).isEqualTo(before);
+    }
+
+    private static boolean succeeds(Object... command) throws InterruptedException {
+        try {
+            List<String> words = Stream.of(command).map(Object::toString).toList();
+            return new ProcessBuilder(words).start().waitFor() == 0;
+        } catch (IOException notInstalled) {
+            return false;
         }
     }
 
@@ -389,6 +471,40 @@ class ClusterRecoveryTest {
         assertThat(owners(TicketCluster.init(home.resolve("own"), "raft", 1).directory))
                 .as("a new cluster of root")
                 .containsExactly(0);
+    }
+
+    @Test
+    void behindLinksRootMovesAndHandsOverOnlyTheFilesOfTheMember() throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to change owners");
+        int service = 54_321;
+        Files.setAttribute(Files.createDirectory(home.resolve("c")), "unix:uid", service);
+        TicketCluster cluster = stoppedWithSevenOrders();
+        Path node = cluster.home(1);
+        Files.writeString(node.resolve(NodeFile.NAME), "log.history = '1GiB'\n", StandardOpenOption.APPEND);
+        Files.setAttribute(Files.createDirectory(node.resolve("data/history")), "unix:uid", service);
+        Files.delete(node.resolve("data/SEAL"));
+        List<Path> volumes = new ArrayList<>();
+        for (String name :
+                List.of("data/snapshots/0", "data/snapshots", "data/slots", "data/log", "data/history", "data")) {
+            Path volume = Files.move(node.resolve(name), home.resolve("volume-" + volumes.size()));
+            Files.createSymbolicLink(node.resolve(name), volume);
+            Files.createFile(Files.createDirectory(volume.resolve("private")).resolve("file"));
+            volumes.add(volume);
+        }
+
+        recovery(node).run();
+        try (cluster;
+                ConcordatAdmin admin = cluster.startAll().admin()) {
+            admin.renew();
+            assertThat(cluster.add(1)).isEqualTo(8);
+        }
+
+        for (Path volume : volumes) {
+            assertThat(volume.resolve("private/file")).exists();
+            assertThat(owners(volume.resolve("private"))).containsExactly(0);
+            DurableFiles.deleteTree(volume.resolve("private"));
+            assertThat(owners(volume)).as("%s", Volume.walk(volume)).containsExactly(service);
+        }
     }
 
     private static Set<Object> owners(Path directory) throws IOException {

@@ -17,6 +17,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.restore.UnfinishedRestore;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.services.lock.LockClient;
@@ -123,6 +124,28 @@ class ClusterRestoreTest {
                 fence = again.fence("b");
                 ticket = again.ticket();
             }
+        }
+    }
+
+    @Test
+    void aKilledRestoreIsRepeatedUnlessItsDataMayHaveBeenUsed() throws Exception {
+        TicketCluster again = new TicketCluster(home.resolve("again"));
+        ClusterRestore restore = ClusterRestore.from(saved).basePort(PortAllocator.freeRun(10));
+        Bytes killed = Bytes.fromHex(restore.into(again.directory).id());
+        Files.delete(again.directory.resolve("cluster.toml"));
+
+        UnfinishedRestore.begin(again.directory, killed);
+        assertThatThrownBy(() -> restore.into(again.directory)).hasMessageContaining("may have been used");
+
+        Files.delete(again.home(1).resolve(NodeFile.NAME));
+        UnfinishedRestore.begin(again.directory, Bytes.wrap(new byte[16]));
+        assertThatThrownBy(() -> restore.into(again.directory)).hasMessageContaining("may have been used");
+        assertThat(again.home(1).resolve("data/log")).isNotEmptyDirectory();
+
+        UnfinishedRestore.begin(again.directory, killed);
+        restore.into(again.directory);
+        try (again) {
+            assertThat(again.startAll().add(0)).isEqualTo(7);
         }
     }
 

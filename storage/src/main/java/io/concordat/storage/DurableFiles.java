@@ -44,6 +44,11 @@ public final class DurableFiles {
         replace(file, Content.of(text), Access.SECRET);
     }
 
+    /** As {@link #replace(Path, String)}, with the bytes of {@code from}. */
+    public static void copy(Path from, Path to) throws IOException {
+        replace(to, out -> Files.copy(from, out), Access.USUAL);
+    }
+
     private static void replace(Path file, Content content, Access access) throws IOException {
         try (PartialFile next = PartialFile.of(file)) {
             next.write(content, access);

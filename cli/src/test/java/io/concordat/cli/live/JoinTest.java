@@ -3,6 +3,7 @@ package io.concordat.cli.live;
 import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordat.cli.Ran;
 import io.concordat.client.ClientException;
@@ -11,6 +12,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.node.JoinToken;
 import io.concordat.node.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.storage.Volume;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -186,9 +188,26 @@ class JoinTest {
             Files.move(home.resolve("whole").resolve(file), begun.resolve(file));
         }
 
+        Path obstacle = Files.createDirectory(begun.resolve("node.toml.part"));
+        assertThat(join(token, begun).exits(1).err()).contains("node.toml.part", "join again with the same token");
+        Files.delete(obstacle);
         join(token, begun).exits(0);
         cluster.start(2);
         cluster.json("member promote 2").exits(0);
+    }
+
+    @Test
+    void rootJoinsForTheOwnerOfADirectoryWithEmptyVolumes() throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to change owners");
+        Path directory = home.resolve("service");
+        Files.createDirectories(directory.resolve("data/history"));
+        Files.setAttribute(directory, "unix:uid", 54_321);
+
+        join(token(""), directory).exits(0);
+
+        for (Path file : Volume.walk(directory)) {
+            assertThat(Files.getAttribute(file, "unix:uid")).as("%s", file).isEqualTo(54_321);
+        }
     }
 
     @Test

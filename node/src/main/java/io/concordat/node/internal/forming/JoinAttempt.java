@@ -7,12 +7,16 @@ import io.concordat.change.internal.Invitation;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.Futures;
 import io.concordat.config.Settings;
+import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.files.AddressOverrides;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
+import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
+import io.concordat.files.EpochsFile;
+import io.concordat.files.FileErrors;
 import io.concordat.files.NewMember;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
@@ -20,16 +24,20 @@ import io.concordat.net.SecretFile;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.Invitations;
+import io.concordat.node.internal.directory.DryRun;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.runtime.internal.Owner;
 import io.concordat.runtime.internal.PortableFiles;
+import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 public final class JoinAttempt {
     /** Marks a directory whose keys an attempt has drawn. No other files are ever taken over or deleted. */
     private static final String BEGUN = "joining";
+
+    private static final List<String> WRITTEN =
+            List.of(BEGUN, NodeFile.KEY_FILE, ClientFile.NAME, EpochsFile.NAME, ClusterFile.NAME, NodeFile.NAME);
 
     private static final Duration POLL = Duration.ofMillis(400);
 
@@ -78,15 +89,42 @@ public final class JoinAttempt {
                 }
                 throw e;
             }
-            if (Files.notExists(directory.resolve(NodeFile.NAME)) || !resumed) {
-                ClusterInit.join(directory, token.first(), history, member);
-            }
-            PortableFiles.deleteIfExists(directory.resolve(BEGUN));
+            finish(member, history, resumed);
             return history.roster().member(node).orElseThrow();
         } catch (ConfigRefused e) {
             throw new ClientException(
                     e.code(), String.valueOf(e.asIllegalArgument().getMessage()));
         }
+    }
+
+    private void finish(NewMember member, EpochHistory history, boolean resumed) throws IOException {
+        try {
+            // Root may have prepared mount points for the data.
+            Owner.of(directory).giveTree(directory.resolve(NodeFile.DATA));
+            if (Files.notExists(directory.resolve(NodeFile.NAME)) || !resumed) {
+                ClusterInit.join(directory, token.first(), history, member);
+            }
+            PortableFiles.deleteIfExists(directory.resolve(BEGUN));
+        } catch (IOException e) {
+            throw StorageException.failed(
+                    Advice.with(
+                            "node " + node + " is enrolled, but " + directory + " is not finished: "
+                                    + FileErrors.describe(e) + FileErrors.ownership(e),
+                            "Keep the keys in it. When the cause is corrected, join again with the same token."),
+                    e);
+        }
+    }
+
+    /** Checks what {@link #finish} will write, while the token can still be used elsewhere. */
+    private void check() throws IOException {
+        DryRun run = new DryRun();
+        // The epochs hold the whole configuration, so no other file is much larger.
+        long bytes = 2L * EpochsFile.text(token.history()).length();
+        for (String name : WRITTEN) {
+            run.write(directory.resolve(name), bytes);
+        }
+        run.write(directory.resolve(NodeFile.DATA).resolve("IDENTITY"), 0);
+        run.requireSpace("Free that space, and join again.");
     }
 
     /** Returns whether an earlier attempt for this node has begun here. */
@@ -112,11 +150,11 @@ public final class JoinAttempt {
                             + " nothing was touched",
                     "that token again, or an emptied directory if that node was removed");
         }
-        if (Files.exists(directory)
-                && !(Files.isDirectory(directory) && (isEmpty() || FormingDirectory.onlyWaits(directory)))) {
+        if (Files.exists(directory) && !(Files.isDirectory(directory) && isUnused())) {
             throw ConfigRefused.usage(directory + " is not empty; nothing was touched", "a new or empty directory");
         }
         DurableFiles.createDirectories(directory);
+        check();
         Files.writeString(mark, whose);
         Owner.inherit(mark);
         DurableFiles.sync(mark);
@@ -130,16 +168,15 @@ public final class JoinAttempt {
     }
 
     /** A volume may be mounted for the data, and the members may have addresses that the token does not know. */
-    private boolean isEmpty() throws IOException {
-        for (Path entry : Volume.list(directory)) {
-            boolean volume = entry.endsWith(NodeFile.DATA)
-                    && Files.isDirectory(entry)
-                    && Volume.list(entry).isEmpty();
-            if (!volume && !entry.endsWith(AddressOverrides.NAME)) {
-                return false;
-            }
+    private boolean isUnused() throws IOException {
+        Path data = directory.resolve(NodeFile.DATA);
+        if (Files.exists(data, LinkOption.NOFOLLOW_LINKS)
+                && !(Files.isDirectory(data) && DataDirectory.isEmpty(data))) {
+            return false;
         }
-        return true;
+        return FormingDirectory.onlyWaits(directory)
+                || Volume.list(directory).stream()
+                        .allMatch(entry -> entry.endsWith(NodeFile.DATA) || entry.endsWith(AddressOverrides.NAME));
     }
 
     private NewMember keys(Settings own) throws IOException {
@@ -151,8 +188,9 @@ public final class JoinAttempt {
         }
         if (isMissing(client)) {
             SecretFile.create(client, new ClientFile(Ed25519Key.generate(random), false).write());
-            Owner.inherit(client);
         }
+        Owner.inherit(key);
+        Owner.inherit(client);
         DurableFiles.sync(directory);
         return new NewMember(node, Ed25519Key.read(key), ClientFile.read(client), own);
     }

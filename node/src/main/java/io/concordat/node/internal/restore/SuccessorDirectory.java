@@ -34,6 +34,7 @@ public record SuccessorDirectory(SortedMap<Path, String> clientFiles, SortedMap<
     }
 
     public void write(Path directory, SuccessorCluster cluster, SavedStates states) throws IOException {
+        UnfinishedRestore.begin(directory, cluster.first().id());
         EpochHistory history = cluster.writeData(node -> directory.resolve(home(node)), states);
         List<NewHome> homes = new ArrayList<>();
         for (ClusterFile.NodeEntry member : cluster.first().nodes()) {
@@ -48,6 +49,7 @@ public record SuccessorDirectory(SortedMap<Path, String> clientFiles, SortedMap<
         String admin = clientFiles.get(Path.of(ClientFile.ADMIN));
         homes.add(admin == null ? top : top.secret(ClientFile.ADMIN, admin));
         NewHome.writeAll(homes);
+        UnfinishedRestore.end(directory);
     }
 
     private String client(Path file) {
