@@ -34,19 +34,15 @@ public final class Bank extends TypedStateMachine<Bank.Payment, BigDecimal> {
 
     @Override
     protected BigDecimal execute(Payment payment, Command context) {
-        BigDecimal balance = balanceAfter(payment);
+        Account before = accounts.getOrDefault(payment.account(), new Account(BigDecimal.ZERO, payment.id()));
+        BigDecimal balance = before.balance().add(payment.amount());
         accounts.put(payment.account(), new Account(balance, payment.id()));
         return balance;
     }
 
     @Override
     protected BigDecimal answer(Payment payment, Query context) {
-        return balanceAfter(payment);
-    }
-
-    private BigDecimal balanceAfter(Payment payment) {
-        Account before = accounts.getOrDefault(payment.account(), new Account(BigDecimal.ZERO, payment.id()));
-        return before.balance().add(payment.amount());
+        throw new IllegalArgumentException("a payment is a command: send it with submit");
     }
 
     /** Returns the new balance. {@code caller}: a directory with a client.toml and a cluster.toml. */

@@ -1,29 +1,43 @@
 package example;
 
+import io.concordat.api.Access;
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
+import io.concordat.api.KeyCodec;
+import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
+import io.concordat.api.OutboxRelay;
 import io.concordat.api.Query;
+import io.concordat.api.SortedStateMap;
 import io.concordat.api.StateMap;
+import io.concordat.api.StateOutbox;
+import io.concordat.api.StateRequests;
 import io.concordat.api.TypedGroup;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.node.TestCluster;
 import io.concordat.records.RecordCodec;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /**
  * A payments ledger with double entry: each transfer takes from one account what it gives to another, so that all
  * balances together are always 0. Money enters and leaves through the account {@code world}, the only one that may be
  * negative.
  *
- * <p>A transfer has an id of the caller's choice. Sent again, for example after a crash of the caller, it is not booked
- * again. Every booking stays in the audit trail.
+ * <p>A transfer has an id of the caller's choice. If it is sent again within a day, for example after a crash of the
+ * caller, it gets its first reply. Every booking stays in the audit trail, and an outbox reports it to another system.
+ * See docs/use/ids-and-outbox.md.
  */
 public final class Payments extends TypedStateMachine<Payments.Request, Payments.Reply> {
     public static final Codec.Pair<Request, Reply> CODEC = RecordCodec.pair(Request.class, Reply.class);
     public static final String WORLD = "world";
+
+    /** Every member starts it. It delivers each booked transfer, with the number of its booking. */
+    public static final OutboxRelay<Request, Reply, Request.Transfer> RELAY = new OutboxRelay<>(
+            CODEC, new Request.Unsent(), reply -> ((Reply.Notices) reply).transfers(), Request.Sent::new);
 
     /** What can be asked. */
     public sealed interface Request {
@@ -36,25 +50,36 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
 
         /** The sum of all balances. */
         record Total() implements Request {}
+
+        /** The relay's query. */
+        record Unsent() implements Request {}
+
+        /** The relay's acknowledgement. */
+        record Sent(long through) implements Request {}
     }
 
     /** What is answered. */
     public sealed interface Reply {
         record Booked(long number) implements Reply {}
 
-        record Refused(String reason) implements Reply {}
+        record Declined(String reason) implements Reply {}
 
         record Amount(long cents) implements Reply {}
 
         record Bookings(List<Booking> bookings) implements Reply {}
+
+        record Notices(Map<Long, Request.Transfer> transfers) implements Reply {}
+
+        record Done() implements Reply {}
     }
 
     /** One line of the audit trail. {@code clusterNanos}: nanoseconds since the group began. */
     public record Booking(long number, long clusterNanos, Request.Transfer transfer) {}
 
     private StateMap<Long> balances;
-    private StateMap<Booking> trail;
-    private StateMap<Long> numbers;
+    private SortedStateMap<Long, Booking> trail;
+    private StateRequests<Request, Reply> requests;
+    private StateOutbox<Request.Transfer> outbox;
 
     public Payments() {
         super(CODEC);
@@ -63,38 +88,45 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
     @Override
     public void open(KeyedState state) {
         balances = new StateMap<>(state, "balances", RecordCodec.of(Long.class));
-        trail = new StateMap<>(state, "trail", RecordCodec.of(Booking.class).asOf(version()));
-        numbers = new StateMap<>(state, "numbers", RecordCodec.of(Long.class));
+        trail = StateMap.sorted(
+                state, "trail", KeyCodec.LONG, RecordCodec.of(Booking.class).asOf(version()));
+        requests = new StateRequests<>(state, "ids", this, Duration.ofHours(24));
+        outbox = new StateOutbox<>(
+                state, "notices", RecordCodec.of(Request.Transfer.class).asOf(version()));
     }
 
     @Override
     protected Reply execute(Request request, Command command) {
+        if (request instanceof Request.Sent sent) {
+            outbox.sent(sent.through(), command);
+            return new Reply.Done();
+        }
         if (!(request instanceof Request.Transfer transfer)) {
-            return new Reply.Refused("send questions as queries");
+            throw new IllegalArgumentException("not a command: " + request);
         }
-        if (transfer.id() == null || transfer.from() == null || transfer.to() == null) {
-            return new Reply.Refused("a transfer needs an id and two accounts");
+        if (transfer.id() == null || transfer.id().isEmpty()) {
+            return new Reply.Declined("a transfer needs an id");
         }
-        Long known = numbers.get("id/" + transfer.id());
-        if (known != null) {
-            return trail.get(key(known)).transfer().equals(transfer)
-                    ? new Reply.Booked(known)
-                    : new Reply.Refused("the id " + transfer.id() + " belongs to another transfer");
+        Reply ifReused = new Reply.Declined("the id belongs to another transfer");
+        return requests.once(transfer.id(), command, ifReused, () -> book(transfer, command));
+    }
+
+    private Reply book(Request.Transfer transfer, Command command) {
+        if (transfer.from() == null || transfer.to() == null || transfer.from().equals(transfer.to())) {
+            return new Reply.Declined("a transfer needs two accounts");
         }
-        if (transfer.cents() <= 0 || transfer.from().equals(transfer.to())) {
-            return new Reply.Refused("a transfer moves a positive amount between two accounts");
+        if (transfer.cents() <= 0) {
+            return new Reply.Declined("a transfer moves a positive amount");
         }
         long from = balances.getOrDefault(transfer.from(), 0L);
         if (from < transfer.cents() && !transfer.from().equals(WORLD)) {
-            return new Reply.Refused(transfer.from() + " has " + from + " cents");
+            return new Reply.Declined(transfer.from() + " has " + from + " cents");
         }
         // An overflow throws: the command is undone, and its caller gets FAILED.
         balances.put(transfer.from(), Math.subtractExact(from, transfer.cents()));
         balances.put(transfer.to(), Math.addExact(balances.getOrDefault(transfer.to(), 0L), transfer.cents()));
-        long number = numbers.getOrDefault("last", 0L) + 1;
-        numbers.put("last", number);
-        numbers.put("id/" + transfer.id(), number);
-        trail.put(key(number), new Booking(number, command.clusterNanos(), transfer));
+        long number = outbox.add(transfer, command);
+        trail.put(number, new Booking(number, command.clusterNanos(), transfer));
         return new Reply.Booked(number);
     }
 
@@ -108,21 +140,43 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
             balances.forEach("", (account, cents) -> total[0] += cents);
             return new Reply.Amount(total[0]);
         }
-        if (request instanceof Request.Trail after) {
-            List<Booking> found = new ArrayList<>();
-            long newest = numbers.getOrDefault("last", 0L);
-            long seen = Math.max(0, Math.min(after.after(), newest));
-            for (long number = seen + 1; number <= Math.min(newest, seen + 100); number++) {
-                found.add(trail.get(key(number)));
-            }
-            return new Reply.Bookings(found);
+        if (request instanceof Request.Trail page) {
+            KeyRange range = KeyRange.all().after(trail.key(page.after())).limit(100);
+            return new Reply.Bookings(
+                    trail.entries(range).stream().map(Map.Entry::getValue).toList());
         }
-        return new Reply.Refused("send transfers as commands");
+        if (request instanceof Request.Unsent) {
+            return new Reply.Notices(outbox.unsent());
+        }
+        throw new IllegalArgumentException("not a query: " + request);
     }
 
-    /** Keys are in the order of their text. The default locale may have other digits on another member. */
-    private static String key(long number) {
-        return String.format(Locale.ROOT, "%019d", number);
+    /** A key that may write only {@code accounts/} can transfer money, but cannot discard notices. */
+    @Override
+    protected Access commandAccess(Request request) {
+        return request instanceof Request.Transfer transfer
+                ? Access.write("accounts/" + transfer.from())
+                : Access.WRITE_ALL;
+    }
+
+    @Override
+    protected Access queryAccess(Request request) {
+        return request instanceof Request.Balance balance
+                ? Access.read("accounts/" + balance.account())
+                : Access.READ_ALL;
+    }
+
+    /** Stands for the other system. A real one stores its highest number in the transaction that handles the notice. */
+    private static final class Inbox {
+        final BlockingQueue<String> notices = new LinkedBlockingQueue<>();
+        private long highest;
+
+        synchronized void receive(long number, Request.Transfer transfer) {
+            if (number > highest) {
+                highest = number;
+                notices.add("notice " + number + ": " + transfer.purpose());
+            }
+        }
     }
 
     /**
@@ -132,7 +186,13 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
     public static void main(String[] args) throws Exception {
         TestCluster.Builder members = List.of(args).contains("pbft") ? TestCluster.pbft(4) : TestCluster.raft(3);
         try (TestCluster cluster = members.host("payments", Payments::new).start()) {
-            TypedGroup<Request, Reply> payments = cluster.group("payments", CODEC);
+            Inbox inbox = new Inbox();
+            for (int member : cluster.members()) {
+                RELAY.start(cluster.node(member), "payments", inbox::receive);
+            }
+            // One patient call, and no loop: it retries by itself while the group has no leader.
+            TypedGroup<Request, Reply> payments =
+                    cluster.group("payments", CODEC).within(Duration.ofMinutes(1));
             System.out.println(payments.submit(new Request.Transfer("t1", WORLD, "alice", 10_000, "salary"))
                     .get());
             int leader = cluster.leader("payments");
@@ -147,6 +207,8 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
             ((Reply.Bookings) trail).bookings().forEach(System.out::println);
             System.out.println("all balances together: "
                     + payments.query(new Request.Total()).get());
+            System.out.println(inbox.notices.take());
+            System.out.println(inbox.notices.take());
         }
     }
 }

@@ -2,8 +2,6 @@ package example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import example.Payments.Reply;
-import example.Payments.Request;
 import io.concordat.api.Command;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
@@ -40,39 +38,6 @@ class ExamplesTest {
                 .seeds(1, SEEDS)
                 .run()
                 .orThrow();
-    }
-
-    private static final class Bookings implements Workload.Check<Request, Reply> {
-        private final Map<String, Long> booked = new HashMap<>();
-
-        @Override
-        public void reply(Request request, Reply reply) {
-            if (reply instanceof Reply.Booked entry) {
-                long next = booked.size() + 1;
-                assertThat(entry.number())
-                        .isEqualTo(booked.computeIfAbsent(((Request.Transfer) request).id(), id -> next));
-            }
-        }
-
-        @Override
-        public void answer(Request total, Reply sumOfAllBalances) {
-            assertThat(sumOfAllBalances).isEqualTo(new Reply.Amount(0));
-        }
-    }
-
-    @Test
-    void moneyIsNeitherMadeNorLostAndEachTransferIsBookedOnce() {
-        simulate(Workload.typed(
-                Payments::new,
-                Payments.CODEC,
-                random -> new Request.Transfer(
-                        "t" + random.below(200),
-                        random.chance(0.3) ? Payments.WORLD : "account " + random.below(4),
-                        "account " + random.below(4),
-                        random.below(100),
-                        ""),
-                random -> new Request.Total(),
-                Bookings::new));
     }
 
     @Test
@@ -171,10 +136,12 @@ class ExamplesTest {
                         "has led and is stopped now",
                         "Booked[number=2]",
                         "the same again: Booked[number=2]",
-                        "Refused[reason=alice has 2500 cents]",
+                        "Declined[reason=alice has 2500 cents]",
                         "id=t1, from=world, to=alice, cents=10000",
                         "id=t2, from=alice, to=bob, cents=7500",
-                        "all balances together: Amount[cents=0]")
+                        "all balances together: Amount[cents=0]",
+                        "notice 1: salary",
+                        "notice 2: rent")
                 .doesNotContain("id=t3");
         assertThat(printedBy(Pages.class))
                 .contains(

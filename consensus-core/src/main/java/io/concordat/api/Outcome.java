@@ -7,7 +7,7 @@ public sealed interface Outcome {
     /** It was executed once, with this reply. */
     record Reply(Bytes bytes) implements Outcome {}
 
-    /** It was not executed and never will be. */
+    /** This call was not executed and never will be. An earlier call with the same command may be. */
     record Refused(String code, String message) implements Outcome {}
 
     /** It may have been executed, or may still be: there was no answer in time. */

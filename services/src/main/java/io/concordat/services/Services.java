@@ -14,6 +14,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochMembers;
 import io.concordat.runtime.internal.DecodeFailures;
 import io.concordat.runtime.internal.WatchedState;
+import io.concordat.runtime.internal.WrappedCall;
 import io.concordat.services.internal.UnknownService;
 import io.concordat.services.internal.legacy.FirstRevisionWording;
 import java.io.DataInputStream;
@@ -330,7 +331,12 @@ public final class Services implements StateMachine {
 
     /** A command or an expiry as a mounted service sees it: with its own bytes, and events that begin with its name. */
     private record MountedCommand(Expiry at, Bytes prefix, Bytes bytes)
-            implements Command, EpochMembers, DecodeFailures {
+            implements Command, EpochMembers, DecodeFailures, WrappedCall {
+        @Override
+        public Expiry wrapped() {
+            return at;
+        }
+
         private Command command() {
             return (Command) at;
         }

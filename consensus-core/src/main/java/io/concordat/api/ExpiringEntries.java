@@ -1,0 +1,118 @@
+package io.concordat.api;
+
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.EngineCall;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of {@link StateRequests}, each of which expires a fixed time after it was added. New entries remove
+ * expired ones, oldest first, so no timer is needed. Nothing is scanned, because a scan makes a store write its buffer.
+ *
+ * <pre>
+ * entries  key of 16 bytes  u64 time, value
+ * queue    u64 number       a page: u64 time of its newest key, then up to 12 keys
+ *          empty key        u64 number of the first page, u64 number of the last; absent while both are 0
+ * </pre>
+ *
+ * <p>The layout and the choice of what is removed when decide the replicated state, so no release may change them.
+ */
+final class ExpiringEntries {
+    static final int KEY_BYTES = 16;
+
+    /** Such a page still counts as a small entry of the heap. */
+    private static final int FULL_PAGE = Long.BYTES + 12 * KEY_BYTES;
+
+    private static final Bytes ENDS = Bytes.EMPTY;
+
+    private final KeyedState entries;
+    private final KeyedState queue;
+    private final long retentionNanos;
+
+    ExpiringEntries(KeyedState state, String name, long retentionNanos) {
+        this.entries = PartScope.REQUESTS.in(state, name);
+        this.queue = PartScope.REQUEST_QUEUE.in(state, name);
+        this.retentionNanos = retentionNanos;
+    }
+
+    /** Null from the moment at which the entry expires, even if it is still stored. */
+    @Nullable
+    Bytes get(Bytes key, long now) {
+        Bytes entry = entries.get(key);
+        return entry == null || hasExpired(entry, now) ? null : withoutTime(entry);
+    }
+
+    /** Call it after the command's other writes, so that it can make room for them too. */
+    void add(Bytes key, Bytes value, long now, EngineCall call) {
+        Bytes oldest = queue.get(u64(firstPage()));
+        if (oldest != null && hasExpired(oldest, now)) {
+            sweepFirstPage(now);
+        }
+        entries.put(key, Bytes.concat(u64(now), value));
+        enqueue(key, now);
+        // A refusal would undo the sweep too. So it continues until the command fits, or it frees nothing more.
+        long before = Long.MAX_VALUE;
+        for (long excess = call.excessGrowth(); excess > 0 && excess < before; excess = call.excessGrowth()) {
+            before = excess;
+            sweepFirstPage(now);
+        }
+    }
+
+    private void enqueue(Bytes key, long now) {
+        long last = lastPage();
+        Bytes page = queue.get(u64(last));
+        Bytes longer = Bytes.concat(u64(now), page == null ? Bytes.EMPTY : withoutTime(page), key);
+        queue.put(u64(last), longer);
+        if (longer.length() == FULL_PAGE) {
+            setEnds(firstPage(), last + 1);
+        }
+    }
+
+    private void sweepFirstPage(long now) {
+        long first = firstPage();
+        Bytes page = queue.get(u64(first));
+        if (page == null) {
+            return;
+        }
+        for (int at = Long.BYTES; at < page.length(); at += KEY_BYTES) {
+            Bytes key = page.slice(at, KEY_BYTES);
+            Bytes entry = entries.get(key);
+            // A key that was added again after it had expired is also on a later page.
+            if (entry != null && hasExpired(entry, now)) {
+                entries.remove(key);
+            }
+        }
+        if (hasExpired(page, now)) {
+            queue.remove(u64(first));
+            if (first < lastPage()) {
+                setEnds(first + 1, lastPage());
+            }
+        }
+    }
+
+    private boolean hasExpired(Bytes timed, long now) {
+        return now - timed.u64(0) >= retentionNanos;
+    }
+
+    private long firstPage() {
+        Bytes ends = queue.get(ENDS);
+        return ends == null ? 0 : ends.u64(0);
+    }
+
+    private long lastPage() {
+        Bytes ends = queue.get(ENDS);
+        return ends == null ? 0 : ends.u64(Long.BYTES);
+    }
+
+    private void setEnds(long first, long last) {
+        queue.put(ENDS, Bytes.concat(u64(first), u64(last)));
+    }
+
+    private static Bytes withoutTime(Bytes timed) {
+        return timed.slice(Long.BYTES, timed.length() - Long.BYTES);
+    }
+
+    private static Bytes u64(long number) {
+        return new ByteWriter(Long.BYTES).u64(number).toBytes();
+    }
+}
