@@ -34,7 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The Java blocks of the README and of {@code docs/use} are whole source files. Those of one page are the files of one
- * project. They are compiled as printed and run, and they print what their comments say.
+ * project, which may use the README's ledger. They are compiled as printed and run, and they print what their comments
+ * say.
  */
 @Tag("slow")
 class DocumentationTest {
@@ -88,12 +89,7 @@ class DocumentationTest {
 
     @Test
     void theLedgerRunsOnTheModulePath() throws Exception {
-        String ledger = BLOCK.matcher(Files.readString(ROOT.resolve("README.md")))
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group(1);
-        assertThat(errorsAsModule(onFreePorts(ledger))).isEmpty();
+        assertThat(errorsAsModule(onFreePorts(ledger()))).isEmpty();
         writeSecret();
         assertThat(output(List.of("-p", "module" + File.pathSeparator + CLASS_PATH, "-m", "bank/bank.Ledger")))
                 .contains("alice has 5");
@@ -176,24 +172,38 @@ class DocumentationTest {
                 Files.createDirectories(home.resolve("project-classes")));
     }
 
+    private static String ledger() throws IOException {
+        return BLOCK.matcher(Files.readString(ROOT.resolve("README.md")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+    }
+
     /** The names of the classes. */
-    private static List<String> compiled(Path page, List<String> blocks, Path classes) {
+    private static List<String> compiled(Path page, List<String> blocks, Path classes) throws IOException {
         List<String> names = new ArrayList<>();
         List<JavaFileObject> sources = new ArrayList<>();
         for (String block : blocks) {
             Matcher type = TYPE.matcher(block);
             assertThat(type.find()).as("a class in %s:\n%s", page, block).isTrue();
             names.add(type.group(1));
-            URI name = URI.create("string:///" + type.group(1) + ".java");
-            sources.add(new SimpleJavaFileObject(name, JavaFileObject.Kind.SOURCE) {
-                @Override
-                public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-                    return block;
-                }
-            });
+            sources.add(source(type.group(1), block));
+        }
+        if (!names.contains("Ledger")) {
+            sources.add(source("Ledger", ledger()));
         }
         compile(page.toString(), sources, classes);
         return names;
+    }
+
+    private static JavaFileObject source(String type, String text) {
+        return new SimpleJavaFileObject(URI.create("string:///" + type + ".java"), JavaFileObject.Kind.SOURCE) {
+            @Override
+            public CharSequence getCharContent(boolean ignoreEncodingErrors) {
+                return text;
+            }
+        };
     }
 
     private static void compile(String what, Iterable<? extends JavaFileObject> sources, Path classes) {

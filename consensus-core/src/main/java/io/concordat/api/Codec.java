@@ -11,6 +11,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns values into bytes and back. Equal values must give equal bytes on every replica: no hash order, no addresses,
  * no local settings. Thread-safe. The artifact {@code concordat-records} has one for records and sealed interfaces.
+ *
+ * <p>{@link #decode} throws {@code MalformedException} for bytes that it cannot read. The effect of any other
+ * exception, or of a null result, depends on where it occurs:
+ *
+ * <ul>
+ *   <li>At the caller, for a request: {@code submit} or {@code query} throws, and nothing is sent.
+ *   <li>In the state machine or its maps: a command is undone and gets {@code FAILED}, and a query gets {@code
+ *       INTERNAL}. But a request or stored value that is decoded as null is passed to the machine.
+ *   <li>At the caller, for a reply: the call fails with an {@link OutcomeException}, which says that the command was
+ *       executed.
+ * </ul>
  */
 public interface Codec<T> {
     /** Text as UTF-8. */

@@ -1,6 +1,12 @@
 package io.concordat.api;
 
-/** Work that only the leader of a group does: see {@link Node#whileLeading}. */
+/**
+ * Work that only the leader of a group does: see {@link Node#whileLeading}.
+ *
+ * <p>Each start adds an empty entry to the group's log. A running task does not keep an idle group awake. A task that
+ * ignores its interrupt is interrupted again every 10 s, and its stack is logged. Until it returns, this member does
+ * not start it anew, even for a later group with the same name.
+ */
 @FunctionalInterface
 public interface LeaderTask {
     /**

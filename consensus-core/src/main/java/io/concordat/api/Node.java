@@ -110,6 +110,9 @@ public interface Node extends AutoCloseable {
      * exports. The newest changes are kept in memory ({@code changes.kept-bytes}), also those that a start executes
      * again from its log, so that a program can continue after the last index it has seen.
      *
+     * <p>When that memory is full, the group that uses the most drops its oldest changes. After the removal of the
+     * group, the listener gets no further call.
+     *
      * @param afterIndex the last index that the caller has processed; 0 for all from the beginning
      * @return a handle; closing it removes the listener
      */
@@ -119,6 +122,10 @@ public interface Node extends AutoCloseable {
      * Stops the node. When this returns, the log is synced and sealed, and all ports and files are free: also in an
      * interrupted thread, in a callback, and for a second caller. Only a call from the node's own state machine returns
      * before that.
+     *
+     * <p>Listeners get a second for the remaining changes, and are then interrupted. A state machine that blocks is
+     * interrupted too; if that does not help, its stack is logged and its thread is left behind. Netty's shared {@code
+     * globalEventExecutor} thread ends a second later.
      */
     @Override
     void close();

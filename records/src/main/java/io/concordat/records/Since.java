@@ -12,6 +12,9 @@ import java.lang.annotation.Target;
  * as the earlier program did, which did not have it: see {@link RecordCodec#asOf}.
  *
  * <pre>{@code @Since("2") record Cancel(String id) implements Request {}}</pre>
+ *
+ * <p>{@link RecordCodec#of} refuses this annotation where it could have no effect: on a field of a JavaBean, or in a
+ * record with its own deserializer or {@code JsonCreator}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -19,6 +19,19 @@ import org.jspecify.annotations.Nullable;
  * the same with a node. Only this class needs {@code io.micrometer:micrometer-observation}.
  *
  * <p>A call that is made outside any observation is left out, so that the renewals of locks and tokens begin no traces.
+ *
+ * <p>A plain {@code Tracer} span is not an observation, and the second call of a {@code thenCompose} chain usually runs
+ * on another thread, outside the observation. The calls of the built-in services are spans too, but not a wait in a
+ * lock's queue or a local decision of a limiter. The trace is neither sent to the members nor stored in their log.
+ *
+ * <p>The observation {@code concordat.call} lasts from the call to its outcome, with all retries. It has these keys:
+ *
+ * <ul>
+ *   <li>{@code concordat.kind} is {@code command}, {@code query} or {@code stale-query}.
+ *   <li>{@code concordat.outcome} is {@code reply}, {@code cancelled}, {@code unknown}, or the code of a refusal. The
+ *       last two mark the span as an error.
+ *   <li>{@code concordat.group} has high cardinality, so it is on spans, but not on timers.
+ * </ul>
  */
 public final class CallTraces implements CallObserver {
     private final ObservationRegistry registry;

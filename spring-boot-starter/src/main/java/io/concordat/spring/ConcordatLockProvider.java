@@ -26,6 +26,15 @@ import org.apache.commons.logging.LogFactory;
  * <p>The cluster measures {@code lockAtMostFor} and {@code lockAtLeastFor}, both from the grant of the lock. They also
  * apply after the holder has crashed or shut down. A job that overruns its lock is not stopped, so pass {@link #fence}
  * to the resource that the job changes. Thread-safe; it needs no closing.
+ *
+ * <p>The locks must outlive their process, so the provider never closes its session. That lasts for a day, or for twice
+ * the {@code lockAtMostFor} for which it was opened if that is longer, within {@code limits.session-life-seconds}. A
+ * job that needs more time gets a new session, but a single extension beyond the session's life throws {@link
+ * IllegalArgumentException}.
+ *
+ * <p>An extension keeps the fence. During an outage it blocks until 5 s after the lease has ended, and then throws
+ * {@link LockException}; a permanent refusal does so at once. Interrupts do not end {@code lock}, {@code unlock} or
+ * {@code extend}.
  */
 public final class ConcordatLockProvider implements ExtensibleLockProvider {
     private static final Log LOG = LogFactory.getLog(ConcordatLockProvider.class);

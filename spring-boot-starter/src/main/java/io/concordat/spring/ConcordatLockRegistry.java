@@ -24,6 +24,9 @@ import org.springframework.scheduling.TaskScheduler;
  *
  * <p>Under Spring Integration 7 the locks are {@code DistributedLock}s. The interfaces are implemented without a type
  * argument, so the bean fits both {@code LockRegistry<Lock>} and {@code LockRegistry<DistributedLock>}.
+ *
+ * <p>Only the thread that holds a lock can unlock it. An interrupt ends {@code lockInterruptibly} and a timed {@code
+ * tryLock}. The other calls complete, and keep the interrupt flag.
  */
 public final class ConcordatLockRegistry implements ExpirableLockRegistry, RenewableLockRegistry {
     private final ReentrantLocks locks;

@@ -101,6 +101,8 @@ public final class LockClient implements AutoCloseable {
      * Waits in the queue without a limit, also through a failover. Throws {@link LockFailedException}: with LOCK_BUSY
      * when interrupted, with NO_QUORUM or TIMEOUT if the cluster does not take the request. The cluster gets the life
      * of a session for that, at least 30 s, but only {@link LockOptions#timeout} if no quorum accepts connections.
+     *
+     * <p>If a grant comes too late to be used, as after a pause of the process, the request queues again at the end.
      */
     public HeldLock acquire(String name) {
         return acquire(LockRequest.exclusive(name));
@@ -270,6 +272,8 @@ public final class LockClient implements AutoCloseable {
      * The exclusive lock {@code name} as a Java lock: reentrant per thread, without conditions. If it was lost, {@link
      * Lock#unlock} throws {@link IllegalMonitorStateException}. If waiting would close a cycle, a timed {@code
      * tryLock} returns false at once, and {@code lock} throws {@link LockFailedException}.
+     *
+     * <p>All objects for one name are the same lock. An interrupt does not end {@code lock} or {@code unlock}.
      */
     public Lock asLock(String name) {
         return new ThreadLock(this, name, threadHolds);
