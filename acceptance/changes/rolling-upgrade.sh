@@ -1,19 +1,20 @@
 #!/usr/bin/env bash
-# Shows: nodes of a release from 0.2 to 0.8 are upgraded one by one, and no command fails; needs the git history or `RELEASE_HOME`
+# Shows: nodes of a release from 0.2 to 0.9 are upgraded one by one, and no command fails; needs the git history or `RELEASE_HOME`
 # Scale: 1
 #
 # The nodes of a release are replaced by this build one by one, and `upgrade` follows. A bench of the release and one of
 # this build run meanwhile: no command fails. The release is built from the history, unless RELEASE_HOME names a
 # checkout or an unpacked archive of it.
-#   [RELEASE=0.8|0.7|0.6|0.5|0.4|0.3|0.2] [RELEASE_HOME=DIR] [PROTOCOLS="raft pbft"] acceptance/run rolling-upgrade
+#   [RELEASE=0.9|0.8|0.7|0.6|0.5|0.4|0.3|0.2] [RELEASE_HOME=DIR] [PROTOCOLS="raft pbft"] acceptance/run rolling-upgrade
 . "$(dirname "$0")/../lib/lib.sh"
 . "$ROOT/acceptance/lib/changes.sh"
 WARMUP=$(scaled 10 2)
-RELEASE=${RELEASE:-0.8}
-[[ $RELEASE = 0.[2-8] ]] || { say "RELEASE is one of 0.2 to 0.8, not $RELEASE"; exit 2; }
+RELEASE=${RELEASE:-0.9}
+[[ $RELEASE = 0.[2-9] ]] || { say "RELEASE is one of 0.2 to 0.9, not $RELEASE"; exit 2; }
+read -r commit revision < <(tr -d '`' < "$ROOT/docs/operate/upgrade.md" \
+  | awk -F ' *[|] *' -v release="$RELEASE" '$2 == release "" { print $3, $5; exit }')
 if [ -z "${RELEASE_HOME:-}" ]; then
   needs git mvn
-  commit=$(awk -F ' *[|`]+ *' -v release="$RELEASE" '$2 == release "" { print $4; exit }' "$ROOT/docs/operate/upgrade.md")
   RELEASE_HOME="$WORK/release"
   mkdir "$RELEASE_HOME" && git -C "$ROOT" archive "$commit" | tar xf - -C "$RELEASE_HOME" || exit 2
 fi
@@ -52,7 +53,7 @@ restart() {
 
 # Only node 1 still runs the release.
 while_mixed() {
-  expect "$protocol: the upgrade is held back" is_refused c upgrade --dry-run --strict
+  [ "$revision" = "$NEWEST" ] || expect "$protocol: the upgrade is held back" is_refused c upgrade --dry-run --strict
   if [ "$RELEASE" = 0.2 ]; then
     expect "$protocol: upgrade is refused" is_refused c upgrade
   else
@@ -99,7 +100,7 @@ for protocol in ${PROTOCOLS:-raft pbft}; do
   fi
   expect "$protocol: the release's client works after that" old counter add after --cluster "$WORK/$protocol-client" --timeout 30s
   end_cluster "$protocol" $nodes
-  expect "$protocol: the release refuses an upgraded directory" \
+  [ "$revision" = "$NEWEST" ] || expect "$protocol: the release refuses an upgraded directory" \
     is_refused timeout 60 env -u CONCORDAT_CLASSPATH "$RELEASE_HOME/bin/concordat" node "$DIR/node-2"
 done
 finish "{\"release\":\"$RELEASE\",$FIGURES}"

@@ -106,7 +106,7 @@ final class Sample implements AutoCloseable {
     }
 
     private boolean hasVisitors() {
-        return name.matches("0\\.[78]/.*");
+        return name.matches("0\\.[789]/.*");
     }
 
     boolean hasEtcdUsers() {

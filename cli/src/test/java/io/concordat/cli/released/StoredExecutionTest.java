@@ -64,9 +64,9 @@ class StoredExecutionTest {
         }
     }
 
-    /** For the batches of 0.6, releases 0.7 and 0.8 have computed the same hashes under their revisions. */
+    /** For the batches of 0.6, releases 0.7 to 0.9 have computed the same hashes under their revisions. */
     @ParameterizedTest
-    @CsvSource({"0.3, 3", "0.4, 4", "0.5, 5", "0.6, 6", "0.6, 7", "0.6, 8"})
+    @CsvSource({"0.3, 3", "0.4, 4", "0.5, 5", "0.6, 6", "0.6, 7", "0.6, 8", "0.6, 9"})
     void everyBatchOfAllServicesGivesTheStateOfItsRevision(String release, int revision) throws Exception {
         Settings rules = EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE);
         List<String> services = List.of("counter", "lock", "limiter", "etcd");

@@ -82,7 +82,8 @@ class StoredRevisionThreeTest {
         "0.5/pbft-killed, 0",
         "0.6/pbft-killed, 6",
         "0.7/pbft-killed, 1",
-        "0.8/pbft-killed, 1"
+        "0.8/pbft-killed, 1",
+        "0.9/pbft-killed, 1"
     })
     void aReceiptStillProvesItsCommand(String name, long epoch) throws IOException {
         try (Sample sample = new Sample(name, directory)) {
