@@ -24,7 +24,7 @@ build_project() {
     return
   fi
   "$CONCORDAT" --version > /dev/null || return 1
-  (cd "$ROOT" && mvn -B -q install -Dmaven.test.skip=true -Dspotless.check.skip -pl node,records,bom -am) || return 1
+  (cd "$ROOT" && mvn -B -q install -Dmaven.test.skip=true -pl node,records,bom -am) || return 1
   cp -r "$PROJECT" "$WORK/tenants" \
     && mvn -B -q -f "$WORK/tenants/pom.xml" package dependency:build-classpath -Dmdep.outputFile=target/classpath \
     && CLASSPATH="$WORK/tenants/target/classes:$WORK/tenants/target/test-classes:$(cat "$WORK/tenants/target/classpath")" \

@@ -7,11 +7,10 @@ JARS="$WORK/jars"
 # Only the class path of `remote` counts: the modules below it are compiled with another version of protobuf.
 collect() {
   local jars
-  (cd "$ROOT" && mvn -B -q package dependency:build-classpath -Dmaven.test.skip=true -Dspotless.check.skip -pl remote -am \
+  (cd "$ROOT" && mvn -B -q package dependency:build-classpath -Dmaven.test.skip=true -pl remote -am \
     -DincludeScope=runtime -Dmdep.outputFile=target/runtime-classpath) >&2 || return 1
   IFS=: read -r -a jars <<< "$(cat "$ROOT/remote/target/runtime-classpath")"
-  [ ${#jars[@]} -gt 0 ] && mkdir "$JARS" && cp "${jars[@]}" "$ROOT"/remote/target/concordat-client-*.jar "$JARS" || return 1
-  rm -f "$JARS"/*-{sources,javadoc}.jar
+  [ ${#jars[@]} -gt 0 ] && mkdir "$JARS" && cp "${jars[@]}" "$(ls -t "$ROOT"/remote/target/concordat-client-*[0-9].jar | head -1)" "$JARS"
 }
 
 expect "the client's dependencies can be collected" collect

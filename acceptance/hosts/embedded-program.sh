@@ -13,7 +13,7 @@ COMMANDS=$(scaled 300 60)
 # Installs the artifacts as a release would publish them, and builds the program as its user would.
 build_program() {
   "$CONCORDAT" --version > /dev/null || return 1
-  (cd "$ROOT" && mvn -B -q install -Dmaven.test.skip=true -Dspotless.check.skip -pl node,records,simulation,bom -am) >&2 || return 1
+  (cd "$ROOT" && mvn -B -q install -Dmaven.test.skip=true -pl node,records,simulation,bom -am) >&2 || return 1
   cp -r "$ROOT/examples/ledger" "$WORK/ledger" \
     && mvn -B -q -f "$WORK/ledger/pom.xml" package dependency:build-classpath -Dmdep.outputFile=target/classpath >&2 \
     && CLASSPATH="$WORK/ledger/target/classes:$(cat "$WORK/ledger/target/classpath")" && export CLASSPATH

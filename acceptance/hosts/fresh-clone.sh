@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows: the demo and the fast tests pass in a fresh clone
+# Shows: the demo and the unit tests pass in a fresh clone, without an install
 # Scale: 1
 . "$(dirname "$0")/../lib/lib.sh"
 # With it, the clone would not be built.

@@ -6,7 +6,7 @@
 # build NAME: the checksums of all that is published
 build() {
   mkdir "$WORK/$1" && git -C "$ROOT" archive HEAD | tar xf - -C "$WORK/$1" || return 1
-  (cd "$WORK/$1" && mvn -B -q verify -DskipTests -Dmaven.test.skip=true -Dspotless.check.skip >&2 \
+  (cd "$WORK/$1" && mvn -B -q verify -DskipTests -Dmaven.test.skip=true >&2 \
     && find . -path '*/target/concordat-*' \( -name '*.jar' -o -name '*.tar.gz' \) -exec sha256sum {} + | sort -k 2)
 }
 

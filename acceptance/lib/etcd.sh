@@ -19,7 +19,7 @@ within() {
 build_etcd_tests() {
   [ -n "${ETCD_TEST_CLASSPATH:-}" ] && return 0
   needs mvn
-  (cd "$ROOT" && mvn -B -q -Pfast test-compile dependency:build-classpath -Dspotless.check.skip -pl etcd,jepsen -am \
+  (cd "$ROOT" && mvn -B -q -Pfast test-compile dependency:build-classpath -pl etcd,jepsen -am \
     -Dmdep.outputFile=target/test-classpath) >&2 || exit 1
   ETCD_TEST_CLASSPATH="$ROOT/etcd/target/test-classes:$ROOT/etcd/target/classes:$ROOT/jepsen/target/classes"
   ETCD_TEST_CLASSPATH+=":$(cat "$ROOT/etcd/target/test-classpath")"

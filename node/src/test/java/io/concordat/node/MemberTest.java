@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A program hosts members of a replicated cluster, and a state machine of its own, through the public API. */
 @Tag("slow")
+@Tag("smoke")
 class MemberTest {
     @TempDir
     Path home;

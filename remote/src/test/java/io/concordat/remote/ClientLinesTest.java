@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ class ClientLinesTest {
     }
 
     @Test
+    @Tag("root")
     void aClientThatRootPreparesBelongsToTheOwnerOfTheClusterAtAnyDepth() throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to change owners");
         int service = 54_321;

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ class PartialFileTest {
     }
 
     @Test
+    @Tag("root")
     void aFileThatRootReplacesKeepsItsReaders(@TempDir Path directory) throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to change groups");
         Path file = Files.writeString(directory.resolve("file"), "old");

@@ -109,6 +109,7 @@ class BrokenOnesTest {
     }
 
     @Test
+    @Tag("root")
     void unsyncedWritesAreFoundOutWhenThePowerGoes() {
         Assumptions.assumeTrue(
                 Nemeses.named("power-cut").missing(new HostCapabilities()).isEmpty(), "needs root and a loop device");

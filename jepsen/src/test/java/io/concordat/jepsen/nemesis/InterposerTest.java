@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a program that preloads the library gets from the operating system. */
 @Tag("slow")
+@Tag("tool")
 class InterposerTest {
     private static final Duration OFF = Duration.ofMinutes(40);
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which connections a node in a namespace of its own can make. */
 @Tag("slow")
+@Tag("root")
 class NamespacesTest {
     @Test
     void packetsOnACutLinkAreDroppedUntilItIsRestored() throws IOException {

@@ -40,6 +40,7 @@ class ShortRunTest {
     static final ClusterUnderTest FOUR_OF_RAFT = ClusterUnderTest.of("raft", 4).lasting(TIME);
 
     @Test
+    @Tag("smoke")
     void oneRunIsLinearizable() throws IOException {
         areLinearizable(List.of(run(RAFT.under("kill:leader,partition:leader"), "counter")));
     }
