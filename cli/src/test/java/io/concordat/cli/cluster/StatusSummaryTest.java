@@ -42,7 +42,7 @@ class StatusSummaryTest {
                 Map.of("node", 1, "reachable", false, "error", "connection refused"),
                 row(2, "jobs", Map.of("ready", false, "conditions", Map.of("behind", "by 9 s"), "differedAt", 40L)),
                 row(3, "jobs", Map.of("failedCalls", 4L, "lastFailedCall", "expire", "timersOverdueMillis", 2_500L)),
-                row(4, "jobs", Map.of("evidence", 2))));
+                row(4, "jobs", Map.of("evidence", 2, "leaderTaskFailures", 3L))));
 
         assertThat(lines)
                 .containsExactly(
@@ -57,6 +57,7 @@ class StatusSummaryTest {
                         "Node 2, group jobs: its state has differed: at index 40",
                         "Node 3, group jobs: failed calls: 4 since its start. The last: expire",
                         "Node 3, group jobs: overdue timers: held up for 2.5 s",
+                        "Node 4, group jobs: failed leader tasks: 3 since its start; see its log",
                         "Node 4, group jobs: cases of evidence: 2; see `concordat evidence ls`");
     }
 

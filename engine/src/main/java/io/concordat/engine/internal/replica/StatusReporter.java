@@ -192,6 +192,7 @@ final class StatusReporter {
                 .setFailedCalls(counters.failures.failedCalls())
                 .setLastFailedCall(counters.failures.lastFailure())
                 .setTimersOverdueMillis(applier.timersOverdueMillis())
+                .setLeaderTaskFailures(counters.leaderTaskFailures.sum())
                 .setStoreViews(counters.views.use().open())
                 .setStoreViewAgeMillis(counters.views.use().oldestNanos() / 1_000_000)
                 .setDifferedAt(context.parts().standing.differsAt())

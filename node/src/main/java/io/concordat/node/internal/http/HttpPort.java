@@ -117,6 +117,9 @@ public final class HttpPort implements AutoCloseable {
                 group.put("failedCalls", status.getFailedCalls());
                 group.put("lastFailedCall", status.getLastFailedCall());
             }
+            if (status.getLeaderTaskFailures() != 0) {
+                group.put("leaderTaskFailures", status.getLeaderTaskFailures());
+            }
             if (status.getTimersOverdueMillis() != 0) {
                 group.put("timersOverdueMillis", status.getTimersOverdueMillis());
             }

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -115,8 +116,7 @@ public final class LeaderJobs implements AutoCloseable {
                     order.tasks.apply(group.name()).run(fence);
                 },
                 order.loader,
-                (began, ended) -> host.claimLeadership(group.id(), began, ended),
-                LeaderJobs::later);
+                hostOf(group.id()));
         job.start();
         return job;
     }
@@ -127,9 +127,29 @@ public final class LeaderJobs implements AutoCloseable {
         return own != null && own.id() != number && own.name().equals(name);
     }
 
-    private static void later(Duration delay, Runnable task) {
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(task);
+    private LeaderJob.Host hostOf(int group) {
+        return new LeaderJob.Host() {
+            @Override
+            public AutoCloseable claim(LongConsumer began, Runnable ended) {
+                return host.claimLeadership(group, began, ended);
+            }
+
+            @Override
+            public void countFailure() {
+                host.leaderTaskFailed(group);
+            }
+
+            @Override
+            public long nanoTime() {
+                return System.nanoTime();
+            }
+
+            @Override
+            public void later(Duration delay, Runnable task) {
+                CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                        .execute(task);
+            }
+        };
     }
 
     private void end(List<Order> ending) {

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.LeaderTask;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,17 +24,32 @@ class LeaderJobTest {
 
     private final BlockingQueue<Claim> claims = new LinkedBlockingQueue<>();
     private final BlockingQueue<Timer> timers = new LinkedBlockingQueue<>();
+    private final AtomicLong nanos = new AtomicLong();
+    private final AtomicLong failures = new AtomicLong();
 
     private LeaderJob start(LeaderTask task) {
-        LeaderJob job = new LeaderJob(
-                "ledger",
-                task,
-                null,
-                (began, ended) -> {
-                    claims.add(new Claim(began, ended));
-                    return () -> {};
-                },
-                (delay, due) -> timers.add(new Timer(delay, due)));
+        LeaderJob job = new LeaderJob("ledger", task, null, new LeaderJob.Host() {
+            @Override
+            public AutoCloseable claim(LongConsumer began, Runnable ended) {
+                claims.add(new Claim(began, ended));
+                return () -> {};
+            }
+
+            @Override
+            public void countFailure() {
+                failures.incrementAndGet();
+            }
+
+            @Override
+            public long nanoTime() {
+                return nanos.get();
+            }
+
+            @Override
+            public void later(Duration delay, Runnable due) {
+                timers.add(new Timer(delay, due));
+            }
+        });
         job.start();
         return job;
     }
@@ -69,6 +87,34 @@ class LeaderJobTest {
             assertThat(claims).isEmpty();
             retry.task().run();
         }
+    }
+
+    @Test
+    void thePausesBeginAnewAfterALongRunButNotAfterALongPause() throws Exception {
+        start(seconds -> {
+            nanos.addAndGet(Duration.ofSeconds(seconds).toNanos());
+            throw new IllegalStateException("intended");
+        });
+        List<Long> pauses = new ArrayList<>();
+        for (long runSeconds : new long[] {0, 0, 0, 0, 0, 9, 10, 0}) {
+            claims.take().began().accept(runSeconds);
+            Timer retry = timers.take();
+            pauses.add(retry.delay().toSeconds());
+            nanos.addAndGet(retry.delay().toNanos());
+            retry.task().run();
+        }
+        assertThat(pauses).containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 1L, 2L);
+        assertThat(failures).hasValue(8);
+    }
+
+    @Test
+    void anExceptionAfterTheTenureIsNoFailure() throws Exception {
+        LeaderJob job = start(fence -> new CountDownLatch(1).await());
+        Claim first = claims.take();
+        first.began().accept(7);
+        first.ended().run();
+        awaitEnd(job);
+        assertThat(failures).hasValue(0);
     }
 
     @Test
