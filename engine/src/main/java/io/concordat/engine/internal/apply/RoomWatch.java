@@ -2,16 +2,17 @@ package io.concordat.engine.internal.apply;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EtcdQuota;
+import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.StateLimit;
 import io.concordat.engine.internal.execution.StateUse;
 import io.concordat.memory.internal.GroupUse;
 import io.concordat.runtime.internal.Logs;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /** Reports how full a state is, and warns in the log before commands are refused. */
@@ -22,18 +23,29 @@ public final class RoomWatch {
     private static final int STEP = 9;
 
     private final String group;
+    private final Settings epoch;
     private volatile StateUse ofGroup;
     private volatile StateUse ofClient;
     private volatile StateUse ofEtcd;
     private volatile GroupUse use;
-    private long notedPercent;
+    private volatile String warning;
 
-    RoomWatch(String group, StateUse ofGroup, List<StateUse> ofFullestClients, Map<String, Long> metrics) {
+    /** By client key, so that one warning does not hide another. The empty key stands for the group. */
+    private final Map<Bytes, Long> notedPercent = new TreeMap<>();
+
+    RoomWatch(
+            String group,
+            Settings epoch,
+            StateUse ofGroup,
+            List<StateUse> ofFullestClients,
+            Map<String, Long> metrics) {
         this.group = group;
+        this.epoch = epoch;
         this.ofGroup = ofGroup;
         this.ofClient = ofFullestClients.get(0);
         this.ofEtcd = useOfEtcd(metrics);
         this.use = new GroupUse(ofGroup.bytes(), byKey(ofFullestClients), ofEtcd.bytes());
+        this.warning = warningOf(urgent(ofFullestClients));
     }
 
     /**
@@ -64,13 +76,16 @@ public final class RoomWatch {
         this.ofClient = ofFullestClients.get(0);
         this.ofEtcd = useOfEtcd(metrics);
         this.use = new GroupUse(ofGroup.bytes(), byKey(ofFullestClients), ofEtcd.bytes());
-        long percent = fullest().percent();
-        String warning = warning();
-        if (!warning.isEmpty() && percent >= notedPercent + STEP) {
+        List<StateUse> urgent = urgent(ofFullestClients);
+        this.warning = warningOf(urgent);
+        if (urgent.stream().anyMatch(each -> each.percent() >= notedPercent.getOrDefault(each.key(), 0L) + STEP)) {
             LOG.warn(warning);
-            notedPercent = percent;
+            urgent.forEach(each -> notedPercent.put(each.key(), each.percent()));
         }
-        notedPercent = Math.min(notedPercent, percent);
+        Stream.concat(Stream.of(ofWhole()), ofFullestClients.stream().filter(each -> !each.key()
+                        .isEmpty()))
+                .forEach(each ->
+                        notedPercent.computeIfPresent(each.key(), (key, noted) -> Math.min(noted, each.percent())));
     }
 
     /** The quota of an etcd store is below the limits of its group, so the store is full before they are near. */
@@ -80,13 +95,29 @@ public final class RoomWatch {
                 quota == 0 ? 0 : metrics.getOrDefault("etcd.bytes", 0L), new StateLimit(EtcdQuota.KEY, quota));
     }
 
-    private StateUse fullest() {
-        return Collections.max(List.of(ofGroup, ofClient, ofEtcd), Comparator.comparingLong(StateUse::percent));
+    private StateUse ofWhole() {
+        return ofEtcd.percent() > ofGroup.percent() ? ofEtcd : ofGroup;
+    }
+
+    /** The uses to warn of: those of keys if a share is the nearest limit, else that of the group or its store. */
+    private List<StateUse> urgent(List<StateUse> ofFullestClients) {
+        List<StateUse> nearest = ofClient.percent() > ofWhole().percent() ? ofFullestClients : List.of(ofWhole());
+        return nearest.stream()
+                .filter(each -> each.percent() >= GroupUse.WARNING_PERCENT)
+                .toList();
+    }
+
+    private String warningOf(List<StateUse> urgent) {
+        if (urgent.isEmpty()) {
+            return "";
+        }
+        StateUse first = urgent.get(0);
+        return first.key().isEmpty() ? first.warning(group) : ShareWarning.of(group, urgent, epoch);
     }
 
     /** Empty while there is enough room. */
     public String warning() {
-        return fullest().warning(group).orElse("");
+        return warning;
     }
 
     public StateUse ofGroup() {

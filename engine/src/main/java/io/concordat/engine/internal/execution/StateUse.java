@@ -1,8 +1,6 @@
 package io.concordat.engine.internal.execution;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.memory.internal.GroupUse;
-import java.util.Optional;
 
 /**
  * How much of one limit is in use.
@@ -18,12 +16,8 @@ public record StateUse(long bytes, StateLimit limit, Bytes key) {
         return 100 * bytes / Math.max(1, limit.bytes());
     }
 
-    /** Empty while there is enough room. */
-    public Optional<String> warning(String group) {
-        return percent() < GroupUse.WARNING_PERCENT
-                ? Optional.empty()
-                : Optional.of("Room is running out: " + limit.subject(group) + " uses " + percent() + "% of "
-                        + limit.describe() + ". At the limit, commands that add data fail. "
-                        + limit.cure());
+    public String warning(String group) {
+        return "Room is running out: " + limit.subject(group) + " uses " + percent() + "% of " + limit.describe()
+                + ". At the limit, commands that add data fail. " + limit.cure();
     }
 }

@@ -19,6 +19,7 @@ import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.memory.internal.GroupUse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -163,16 +164,18 @@ class StateRoomTest {
         start(raft);
         int share = fill(guest, LARGE);
         assertThat(reply)
-                .contains("a client key in group ledger", "32KiB (limits.state-bytes-per-client)", "config set");
-        assertThat(machine.useOfFullestClients().get(0).warning("ledger").orElseThrow())
-                .contains("a client key", "99%");
-        assertThat(machine.useOfGroup().warning("ledger")).isEmpty();
+                .as("a refusal is part of the replicated state")
+                .isEqualTo("STATE_FULL a client key in group ledger has reached its limit of 32KiB"
+                        + " (limits.state-bytes-per-client). Delete data, or raise that setting with"
+                        + " `concordat config set`.");
+        assertThat(machine.useOfFullestClients().get(0).percent()).isEqualTo(99);
+        assertThat(machine.useOfGroup().percent()).isLessThan(GroupUse.WARNING_PERCENT);
         delete(guest, share);
 
         assertThat(fill(program, LARGE)).isGreaterThan(2 * share - 5);
         assertThat(reply).contains("the state of group ledger", "64KiB (limits.state-bytes)", "config set");
-        assertThat(machine.useOfFullestClients().get(0).warning("ledger")).isEmpty();
-        assertThat(machine.useOfGroup().warning("ledger")).isPresent();
+        assertThat(machine.useOfFullestClients().get(0).percent()).isLessThan(GroupUse.WARNING_PERCENT);
+        assertThat(machine.useOfGroup().percent()).isGreaterThan(GroupUse.WARNING_PERCENT);
     }
 
     @Test
