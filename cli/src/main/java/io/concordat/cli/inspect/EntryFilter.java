@@ -72,6 +72,10 @@ final class EntryFilter {
         return !ignoreCase && searches();
     }
 
+    boolean namesMap() {
+        return map != null;
+    }
+
     boolean admitsMap(String name) {
         return map == null || (ignoreCase ? map.equalsIgnoreCase(name) : map.equals(name));
     }

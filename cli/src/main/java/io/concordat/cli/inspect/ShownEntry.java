@@ -97,6 +97,11 @@ record ShownEntry(String map, Bytes key, Bytes value, Layout layout) {
                 : new ShownEntry(scope + name + "/internal", rest, value, OPAQUE);
     }
 
+    /** Whether this entry only sorts a timer by its deadline. The timer itself has another entry. */
+    boolean ordersTimer() {
+        return layout.equals(OPAQUE) && value.isEmpty() && key.length() > Long.BYTES && key.get(0) == 't';
+    }
+
     /** The fields {@code key} and {@code value}. */
     Map<String, Object> fields() {
         try {

@@ -73,6 +73,9 @@ class TypedInspectionTest {
             KeyedState state = durableStore() instanceof KeyedStore store ? store.state() : heap;
             balances = StateMap.sorted(state, "balances", RecordKeyCodec.of(Key.class), RecordCodec.of(Long.class));
             drafts = new StateTimers(heap, "drafts");
+            if (durableStore() == null) {
+                drafts.set("distant", Long.MAX_VALUE / 2);
+            }
         }
 
         @Override
@@ -187,6 +190,14 @@ class TypedInspectionTest {
     }
 
     @Test
+    void peopleSeeOneRowForATimer() {
+        String state = "inspect state ./backup --group heap --entries";
+        assertThat(run(state + " --readable").out()).contains("drafts/timers").doesNotContain("drafts/internal");
+        assertThat(run(state + " --readable --map drafts/internal").out()).hasLineCount(1);
+        assertThat(run(state).out()).contains("drafts/internal");
+    }
+
+    @Test
     void aSearchWithoutAMatchSaysWhatItHasSeen() {
         Ran ran = run("inspect log ./c/node-1 --group heap --grep publish --since 2d")
                 .exits(0);
@@ -213,7 +224,7 @@ class TypedInspectionTest {
     void aMachineThatDoesNotOpenCostsNoRow() {
         Ran ran = run("inspect state ./backup --entries --machine heap=" + Broken.class.getName())
                 .exits(0);
-        assertThat(ran.out()).hasLineCount(2);
+        assertThat(ran.out()).hasLineCount(4);
         assertThat(ran.err()).contains("no licence file");
     }
 

@@ -109,14 +109,14 @@ class ChangedRecordsTest {
     void theFileRevealsARenameToATestThatHasOnlyTheNewClasses() throws IOException {
         testRelease(List.of(FIRST));
         // As an editor on Windows may save it.
-        Path file = directory.resolve("formats");
+        Path file = directory.resolve("resources/formats");
         Files.writeString(file, "\ufeff" + Files.readString(file).replace("\n", " \r\n"), StandardCharsets.UTF_16LE);
         assertThatThrownBy(() -> testRelease(List.of(machine(Renamed.Account.class, "1"))))
                 .hasMessageContainingAll(
                         "- version 1 | map 'm' | Account.cents | long", "+ version 1 | map 'm' | Account.balance");
 
         testRelease(List.of(machine(Extended.Account.class, "1"), machine(Extended.Account.class, "2")));
-        assertThat(Files.readString(directory.resolve("formats")))
+        assertThat(Files.readString(directory.resolve("resources/formats")))
                 .contains("version 2 | map 'm' | Account.bonus")
                 .doesNotContain("balance");
         assertThat(warnings()).doesNotContain("asOf", "A stored");
@@ -133,7 +133,7 @@ class ChangedRecordsTest {
     void aVersionThatLosesAStoredComponentFailsTheTestAndIsLoggedUnlessItSaysSo() throws IOException {
         for (Class<?> declared : List.of(Aliased.Account.class, Removed.Account.class)) {
             testRelease(List.of(FIRST, machine(declared, "2")));
-            Files.delete(directory.resolve("formats"));
+            Files.delete(directory.resolve("resources/formats"));
         }
         assertThat(warnings()).doesNotContain("A stored");
 
@@ -176,7 +176,7 @@ class ChangedRecordsTest {
             cluster.deploy("g", versions);
             cluster.upgrade();
             cluster.group("g").query(request).join().orThrow();
-            cluster.assertCompatibleRecords("g", directory.resolve("formats"));
+            cluster.assertCompatibleRecords("g", directory.resolve("resources/formats"));
         }
     }
 

@@ -85,6 +85,10 @@ public final class GroupDiagnosis {
             return;
         }
         if (recorded.isEmpty() || Files.isWritable(file)) {
+            Path folder = file.getParent();
+            if (folder != null && !Files.isDirectory(folder)) {
+                Files.createDirectories(folder);
+            }
             Files.write(file, lines);
         } else {
             LoggerFactory.getLogger(GroupDiagnosis.class)
