@@ -97,7 +97,7 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
 
     @Override
     protected Reply answer(Request request, Query query) {
-        return reply(true, query.clusterNanos());
+        return reply(request instanceof Request.Status, query.clusterNanos());
     }
 
     private Reply reply(boolean accepted, long now) {

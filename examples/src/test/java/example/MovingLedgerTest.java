@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import example.MovingLedger.Add;
+import example.MovingLedger.Balance;
 import example.MovingLedger.Move;
 import example.MovingLedger.Request;
 import io.concordat.api.Command;
@@ -139,7 +140,7 @@ class MovingLedgerTest {
 
             takeWarnings();
             cluster.set("limits.sessions", "50000");
-            assertThat(ledger.query(new Add("a999", 0)).get()).isEqualTo(1_000);
+            assertThat(ledger.query(new Balance("a999")).get()).isEqualTo(1_000);
             assertThat(takeWarnings()).isEmpty();
             StateMap<Long> moved = new StateMap<>(stores.of("m1").state(), "balances", RecordCodec.of(Long.class));
             assertThat(moved.entries(KeyRange.all()))

@@ -54,8 +54,11 @@ public class JobQueue extends TypedStateMachine<JobQueue.Request, JobQueue.Reply
         if (command instanceof Add add) {
             return add(add);
         }
-        Map.Entry<Long, Job> oldest = waiting.first(KeyRange.all());
-        return command instanceof Take && oldest != null ? remove(oldest.getKey()) : new Reply(List.of());
+        if (command instanceof Take) {
+            Map.Entry<Long, Job> oldest = waiting.first(KeyRange.all());
+            return oldest == null ? new Reply(List.of()) : remove(oldest.getKey());
+        }
+        throw new IllegalArgumentException(command + " is a query");
     }
 
     protected Reply add(Add add) {
@@ -73,6 +76,9 @@ public class JobQueue extends TypedStateMachine<JobQueue.Request, JobQueue.Reply
 
     @Override
     protected Reply answer(Request query, Query context) {
+        if (!(query instanceof Waiting)) {
+            throw new IllegalArgumentException(query + " is a command");
+        }
         List<Map.Entry<Long, Job>> oldest = waiting.entries(KeyRange.all().limit(100));
         return new Reply(oldest.stream().map(Map.Entry::getValue).toList());
     }

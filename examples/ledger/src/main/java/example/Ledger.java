@@ -10,9 +10,7 @@ import io.concordat.records.RecordCodec;
 
 /** Accounts with balances. */
 public final class Ledger extends TypedStateMachine<Ledger.Request, Long> {
-    public sealed interface Request {
-        String account();
-    }
+    public sealed interface Request {}
 
     public record Add(String account, long amount) implements Request {}
 
@@ -32,14 +30,14 @@ public final class Ledger extends TypedStateMachine<Ledger.Request, Long> {
 
     @Override
     protected Long answer(Request request, Query context) {
-        return balances.getOrDefault(request.account(), 0L);
+        return balances.getOrDefault(((Balance) request).account(), 0L);
     }
 
     @Override
     protected Long execute(Request request, Command context) {
-        long amount = request instanceof Add add ? add.amount() : 0;
-        long balance = balances.getOrDefault(request.account(), 0L) + amount;
-        balances.put(request.account(), balance);
+        Add add = (Add) request; // any other command fails, and changes nothing
+        long balance = balances.getOrDefault(add.account(), 0L) + add.amount();
+        balances.put(add.account(), balance);
         return balance;
     }
 }

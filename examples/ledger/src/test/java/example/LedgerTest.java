@@ -1,6 +1,7 @@
 package example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.concordat.api.TypedGroup;
 import io.concordat.node.TestCluster;
@@ -9,6 +10,7 @@ import io.concordat.simulation.Simulation;
 import io.concordat.simulation.Workload;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 
 class LedgerTest {
@@ -21,6 +23,8 @@ class LedgerTest {
                     .get();
             cluster.stop(cluster.leader("ledger"));
             TypedGroup<Ledger.Request, Long> ledger = cluster.group("ledger", Ledger.CODEC);
+            assertThrows(ExecutionException.class, ledger.query(new Ledger.Add("alice", 1))::get);
+            assertThrows(ExecutionException.class, ledger.submit(new Ledger.Balance("alice"))::get);
             assertEquals(5, ledger.query(new Ledger.Balance("alice")).get());
         }
     }

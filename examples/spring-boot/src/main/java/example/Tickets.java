@@ -10,9 +10,7 @@ import io.concordat.records.RecordCodec;
 
 /** Gives each buyer the next ticket number of an event. */
 public final class Tickets extends TypedStateMachine<Tickets.Request, Long> {
-    public sealed interface Request {
-        String event();
-    }
+    public sealed interface Request {}
 
     public record Buy(String event) implements Request {}
 
@@ -35,16 +33,14 @@ public final class Tickets extends TypedStateMachine<Tickets.Request, Long> {
 
     @Override
     protected Long execute(Request request, Command context) {
-        long number = sold.getOrDefault(request.event(), 0L);
-        if (request instanceof Buy) {
-            number++;
-            sold.put(request.event(), number);
-        }
+        Buy buy = (Buy) request; // any other command fails, and changes nothing
+        long number = sold.getOrDefault(buy.event(), 0L) + 1;
+        sold.put(buy.event(), number);
         return number;
     }
 
     @Override
     protected Long answer(Request request, Query context) {
-        return sold.getOrDefault(request.event(), 0L);
+        return sold.getOrDefault(((CountSold) request).event(), 0L);
     }
 }

@@ -15,9 +15,7 @@ public final class Metadata extends TypedStateMachine<Metadata.Request, Metadata
 
     public static final Codec.Pair<Request, Entry> CODEC = RecordCodec.pair(Request.class, Entry.class);
 
-    public sealed interface Request {
-        String path();
-    }
+    public sealed interface Request {}
 
     public record Put(String path, String value) implements Request {}
 
@@ -41,9 +39,7 @@ public final class Metadata extends TypedStateMachine<Metadata.Request, Metadata
 
     @Override
     protected Entry execute(Request request, Command context) {
-        if (!(request instanceof Put put)) {
-            return read(request.path());
-        }
+        Put put = (Put) request; // any other command fails, and changes nothing
         values.put(put.path(), put.value());
         counts.put("writes", revision() + 1);
         return new Entry("", revision());
@@ -51,11 +47,7 @@ public final class Metadata extends TypedStateMachine<Metadata.Request, Metadata
 
     @Override
     protected Entry answer(Request request, Query context) {
-        return read(request.path());
-    }
-
-    private Entry read(String path) {
-        return new Entry(values.getOrDefault(path, ""), revision());
+        return new Entry(values.getOrDefault(((Get) request).path(), ""), revision());
     }
 
     private long revision() {
