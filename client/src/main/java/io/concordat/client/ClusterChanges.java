@@ -15,7 +15,7 @@ import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Succession;
-import io.concordat.change.internal.VersionOrder;
+import io.concordat.change.internal.UpgradeRisks;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.UserCode;
@@ -550,7 +550,7 @@ public final class ClusterChanges {
         Set<String> warned = new TreeSet<>();
         return run(timeout, (next, survey) -> {
             Configuration upgraded = new CommonVersions(survey).upgraded(next);
-            VersionOrder.ofChange(next, upgraded).stream()
+            UpgradeRisks.between(next, upgraded).stream()
                     .filter(warned::add)
                     .forEach(Logs.of(ClusterChanges.class)::warn);
             return upgraded.equals(next) && next.epoch() > 1 ? null : upgraded;

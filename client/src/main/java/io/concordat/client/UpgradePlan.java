@@ -1,7 +1,7 @@
 package io.concordat.client;
 
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.VersionOrder;
+import io.concordat.change.internal.UpgradeRisks;
 import java.util.List;
 
 /**
@@ -21,8 +21,11 @@ public record UpgradePlan(Configuration present, Configuration upgraded, List<St
         return !upgraded.equals(present);
     }
 
-    /** A sentence for each purely numeric version that would fall, because it is hosted before a lower one. */
+    /**
+     * A warning for each purely numeric version that would fall, because it is hosted before a lower one, and for a
+     * rule of the new engine revision that programs may have to prepare for.
+     */
     public List<String> warnings() {
-        return VersionOrder.ofChange(present, upgraded);
+        return UpgradeRisks.between(present, upgraded);
     }
 }

@@ -6,7 +6,7 @@ import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.GroupEpochs;
 import io.concordat.change.internal.Invitation;
-import io.concordat.change.internal.VersionOrder;
+import io.concordat.change.internal.UpgradeRisks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ public final class ConfigurationDifference {
         Stream.of(
                         passedNames(present, next),
                         deletedData(present, next),
-                        VersionOrder.ofChange(present, next),
+                        UpgradeRisks.between(present, next),
                         ofThreshold(present, next))
                 .flatMap(List::stream)
                 .forEach(warning -> lines.add("WARNING: " + warning));

@@ -178,7 +178,7 @@ public final class ClusterRestore {
             }
             SuccessorCluster cluster =
                     new SuccessorCluster(keyed, floor(backup.head()), SuccessorCluster.rightful(secret, saved, past));
-            cluster.warnOfNewPowers(saved, warnings);
+            cluster.warnOfChanges(saved, warnings);
 
             return OutputDirectory.fill(directory, () -> {
                 ClusterInit.requireNew(directory);

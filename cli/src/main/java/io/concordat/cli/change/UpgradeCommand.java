@@ -1,6 +1,7 @@
 package io.concordat.cli.change;
 
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.UpgradeRisks;
 import io.concordat.change.internal.VersionOrder;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
@@ -86,7 +87,7 @@ public final class UpgradeCommand implements Runnable {
         }
         Configuration before = admin.configuration();
         Configuration now = admin.upgrade();
-        VersionOrder.ofChange(before, now).forEach(warnings);
+        UpgradeRisks.between(before, now).forEach(warnings);
         try {
             List<String> heldBack = admin.heldBack();
             note(heldBack);

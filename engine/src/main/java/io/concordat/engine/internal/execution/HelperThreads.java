@@ -1,5 +1,7 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.UpgradeRisks;
 import io.concordat.engine.internal.execution.MachineCalls.Call;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.locks.LockSupport;
@@ -27,9 +29,13 @@ final class HelperThreads {
      *
      * @param written whether the present batch has changed the store so far
      */
-    static boolean includeCurrent(MachineCalls calls, boolean written) {
+    static boolean includeCurrent(MachineCalls calls, boolean written, int revision) {
         Call call = calls.running();
         if (call == null || !(written || call.mayWrite())) {
+            return false;
+        }
+        if (revision < Revisions.HELPER_VIEWS) {
+            calls.warn("another thread has frozen the durable store during a command. " + UpgradeRisks.OF_FREEZING);
             return false;
         }
         CallActivity activity = watch(calls, call);
@@ -37,9 +43,9 @@ final class HelperThreads {
             return false;
         }
         calls.warn("another thread has frozen the durable store while the state machine was waiting or slow, so"
-                + " Concordat had to guess whether it is a helper or a reader. A reader may then see a part of a batch."
-                + " Let readers call store.freezeLastBatch(), and let a command hand its own view to its helpers: see"
-                + " \"Read on other threads\" in docs/use/durable-state.md.");
+                + " Concordat had to guess whether it is a helper or a reader. A reader may then see a part of a batch,"
+                + " and members can diverge. Let readers call store.freezeLastBatch(), and let a command hand its own"
+                + " view to its helpers: see \"Read on other threads\" in docs/use/durable-state.md.");
         return activity != CallActivity.AWAITS_OUR_LOCK || runsTask(call);
     }
 

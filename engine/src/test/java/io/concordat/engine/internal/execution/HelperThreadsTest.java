@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Revisions;
 import io.concordat.engine.internal.store.StoreState;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinTask;
@@ -24,11 +26,13 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which threads see the write of a running command when they freeze its store. */
@@ -44,7 +48,7 @@ class HelperThreadsTest {
     HelperThreadsTest() {
         state.checkWritesWith(() -> calls.checkWrite("written"));
         state.detectCallsWith(() -> calls.isInCall(false));
-        state.detectHelpersWith(() -> HelperThreads.includeCurrent(calls, state.position() > 0));
+        state.detectHelpersWith(() -> HelperThreads.includeCurrent(calls, state.position() > 0, Revisions.NEWEST));
         calls.watch(state);
     }
 
@@ -237,6 +241,30 @@ class HelperThreadsTest {
             return true;
         });
         assertThat(seen).isCompletedWithValue(sees);
+    }
+
+    static List<Executor> kindsOfThreads() throws ReflectiveOperationException {
+        Executor platform = HelperThreadsTest::started;
+        if (Runtime.version().feature() < 21) {
+            return List.of(platform);
+        }
+        Object virtual =
+                Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+        return List.of(platform, (Executor) virtual);
+    }
+
+    @ParameterizedTest
+    @MethodSource("kindsOfThreads")
+    void onlyTheHolderOfAMonitorStopsWaitingForTheCommandThatItBlocks(Executor threads) {
+        Thread command = new Thread(() -> inMonitor(() -> {}));
+        Supplier<CallActivity> look = () -> CallActivity.of(command);
+        Runnable holder = () -> {
+            command.start();
+            spinUntil(() -> command.getState() == Thread.State.BLOCKED);
+            assertThat(look.get()).isIn(CallActivity.AWAITS_OUR_LOCK, CallActivity.AWAITS_SIGNAL);
+            assertThat(CompletableFuture.supplyAsync(look, threads).join()).isEqualTo(CallActivity.PROCEEDS);
+        };
+        CompletableFuture.runAsync(() -> inMonitor(holder), threads).join();
     }
 
     @Test

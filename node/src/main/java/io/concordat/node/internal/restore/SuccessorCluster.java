@@ -14,6 +14,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.GroupRules;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.UpgradeRisks;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Signer.Ed25519Signer;
@@ -135,8 +136,14 @@ public final class SuccessorCluster {
         return names;
     }
 
+    /** Tells what differs from the cluster {@code old} although the operator has not asked for it. */
+    public void warnOfChanges(Configuration old, Consumer<String> warnings) {
+        warnOfNewPowers(old, warnings);
+        UpgradeRisks.ofRevision(old, next.revision()).ifPresent(warnings);
+    }
+
     /** If a secret has power that had none in {@code old}, or a key escapes the restrictions of that cluster. */
-    public void warnOfNewPowers(Configuration old, Consumer<String> warnings) {
+    private void warnOfNewPowers(Configuration old, Consumer<String> warnings) {
         if (next.clients().stream().anyMatch(EnrolledClient::isOfSecret)
                 && old.clients().stream().noneMatch(EnrolledClient::isOfSecret)) {
             warnings.accept("The old cluster had no valid secret, and the given one is an administrator of the new"
