@@ -79,7 +79,9 @@ public final class CommandListing {
                         "group " + group.name() + ": a command of entry " + entry.index() + " differs from its digest",
                         null);
             }
-            survey.add(entry);
+            if (!mayBeUndone(batch)) {
+                survey.add(entry);
+            }
             readNames(log.history().epochAt(entry.index()));
             Iterator<Bundle> bundles = batch.bundles().stream()
                     .filter(bundle -> bundle.kind() != Bundle.Kind.QUERY)
@@ -112,7 +114,14 @@ public final class CommandListing {
         rows.add(batch, status(batch), bundle, names.get(bundle.clientKey()), result);
     }
 
+    private boolean mayBeUndone(Batch batch) {
+        return log instanceof HistoryLog history && history.mayBeUndone(batch.index());
+    }
+
     private String status(Batch batch) {
+        if (mayBeUndone(batch)) {
+            return "maybe-undone";
+        }
         return batch.index() > survey.last()
                 ? "void"
                 : batch.index() > survey.committed() ? "maybe-uncommitted" : "committed";

@@ -93,7 +93,7 @@ final class EntrySources {
                 reader.read(
                         new InspectedGroup(logs, group, log, backup == null ? null : kept.base(backup, group)), rows);
             } finally {
-                log.describeGaps().forEach(gap -> rows.note("group " + group.name() + ": " + gap));
+                log.describeFlaws().forEach(flaw -> rows.note("group " + group.name() + ": " + flaw));
             }
         }
     }

@@ -15,6 +15,7 @@ import io.concordat.node.PortAllocator;
 import io.concordat.records.RecordCodec;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,7 +110,8 @@ class InspectHistoryTest {
         assertThat(all.err()).containsOnlyOnce("has a gap");
         assertThat(run(state + before + " --history").exits(0).object()).containsEntry("value", 21L);
         assertThat(run(state + before + " --base ./early").exits(0).object()).containsEntry("value", 21L);
-        assertThat(run(state + after + " --base ./early").exits(1).err()).contains("lacks the entries");
+        assertThat(run(state + after + " --base ./early").exits(1).err())
+                .contains("lacks the entries", "unused numbers");
         assertThat(run(state + after + " --base ./late").exits(0).object()).containsEntry("value", 4_321L);
         assertThat(run(state + before + " --base ./late").exits(2).err()).contains("earlier backup");
         assertThat(run(state + "99999 --base ./late").exits(2).err()).contains("out of reach");
@@ -177,27 +179,62 @@ class InspectHistoryTest {
     @Test
     void theBackupOfACopyThatWentItsOwnWayIsRefused() throws Exception {
         init();
-        try (Stream<Path> files = Files.walk(directory.resolve("c/node-1"))) {
-            for (Path file : files.toList()) {
-                Path copy = directory
-                        .resolve("copy")
-                        .resolve(directory.resolve("c/node-1").relativize(file));
-                Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
-            }
-        }
+        copy("c/node-1", "copy");
         long index;
-        try (Node node = start("copy", "0")) {
+        try (Node node = start("copy", "1GiB")) {
             add(node, "ledger", 500);
             live("backup ./fork");
             index = node.status("ledger").appliedIndex();
         }
         try (Node node = start("c/node-1", "1GiB")) {
-            while (node.status("ledger").appliedIndex() <= index) {
+            while (node.status("ledger").appliedIndex() <= index + 3) {
                 add(node, "ledger", 1);
             }
         }
         assertThat(run("inspect state ./c/node-1 --base ./fork" + CODE).exits(1).err())
                 .contains("does not continue");
+        assertTheOtherHistoryIsNeverShownAsReal();
+    }
+
+    /** The copy gets the history of the member, as if that were on a volume of its own. */
+    private void assertTheOtherHistoryIsNeverShownAsReal() throws Exception {
+        Files.move(directory.resolve("copy/data/history"), directory.resolve("real"));
+        copy("c/node-1/data/history", "copy/data/history");
+        String log = "inspect log ./copy --history --group ledger";
+        Ran unstarted = run(log).exits(0);
+        assertThat(unstarted.out()).contains(":500}").doesNotContain(":1}");
+        assertThat(unstarted.err()).contains("goes beyond the log");
+        try (Node node = start("copy", "1GiB")) {
+            add(node, "ledger", 6_000);
+            long index = indexOf("copy", 6_000);
+            assertThat(run(log).out()).doesNotContain(":1}");
+
+            String state = "inspect state ./copy --history --key alice -o json" + CODE + " --at " + index;
+            combine("real", "copy", "-9");
+            assertThat(run(state).exits(0).object()).containsEntry("value", 6_500L);
+            combine("c/node-1/data/history", "copy", "-8");
+            assertThat(run(log).out().lines()).isNotEmpty().allMatch(row -> row.endsWith("maybe-undone"));
+            assertThat(run(state).exits(1).err()).contains("mixes two logs");
+        }
+    }
+
+    private void combine(String history, String home, String unused) throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve(history))) {
+            for (Path file : files.toList()) {
+                String name = file.getFileName().toString().replace("-0", unused);
+                Files.copy(file, directory.resolve(home + "/data/history/" + name));
+            }
+        }
+    }
+
+    private void copy(String from, String to) throws IOException {
+        try (Stream<Path> files = Files.walk(directory.resolve(from))) {
+            for (Path file : files.toList()) {
+                Path copy =
+                        directory.resolve(to).resolve(directory.resolve(from).relativize(file));
+                Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
     }
 
     private void init() {

@@ -7,6 +7,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.LogPositions;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
@@ -16,6 +17,7 @@ import io.concordat.storage.internal.history.EntryFile;
 import io.concordat.storage.internal.history.GroupHistory;
 import io.concordat.storage.internal.history.HistorySpan;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -25,11 +27,20 @@ import org.jspecify.annotations.Nullable;
  * passes over and a replay refuses. Not thread-safe.
  */
 public final class HistoryLog extends StoredLog {
+    private static final String COMBINE = " To combine two members' histories, copy this member's directory, and add"
+            + " the other's files to data/history in the copy under unused numbers, such as 1-900000000007 for"
+            + " 1-000000000007. Then inspect the copy.";
+
     private final GroupHistory kept;
     private final boolean hasLog;
 
     /** The last entry that comes from the history. */
     private final long boundary;
+
+    /** The entries up to this one may come from a log that was replaced by an older copy. */
+    private final long doubted;
+
+    private final long logEnd;
 
     private Predicate<EntryFile> listed = file -> false;
     private HistorySpan replayed = HistorySpan.EMPTY;
@@ -43,6 +54,9 @@ public final class HistoryLog extends StoredLog {
         this.hasLog = hasLog;
         this.boundary =
                 !hasLog ? kept.last() : start == null ? 0 : start.boundary().index();
+        this.doubted = kept.lastDoubted(
+                boundary, hasLog && start != null ? start.boundary().hash() : null);
+        this.logEnd = hasLog ? new LogPositions(logs.disk().store(), epochs.group()).end() : boundary;
     }
 
     /** Lets {@link #each} read the files that may have such requests. It reads no others, unless they are replayed. */
@@ -65,22 +79,37 @@ public final class HistoryLog extends StoredLog {
                             "Pass --base with a backup from index " + (first() - 1)
                                     + " or later, or try another member."));
         }
+        if (replayed.overlaps(0, doubted)) {
+            throw cannotReplay(describeDoubt(), doubted, "");
+        }
         requireNoGap();
+    }
+
+    public boolean mayBeUndone(long index) {
+        return index <= doubted;
+    }
+
+    private String describeDoubt() {
+        return "the history mixes two logs, as after an older copy of the cluster was put back. Up to entry " + doubted
+                + " it may hold undone commands, and have a gap in place of the real ones";
     }
 
     private void requireNoGap() throws StorageException {
         for (HistorySpan gap : gaps()) {
             if (replayed.overlaps(gap.first(), gap.last())) {
-                throw cannotReplay("the history lacks the entries " + gap.first() + " to " + gap.last(), gap.last());
+                throw cannotReplay(
+                        "the history lacks the entries " + gap.first() + " to " + gap.last(), gap.last(), COMBINE);
             }
         }
     }
 
-    private static StorageException cannotReplay(String why, long index) {
+    private static StorageException cannotReplay(String why, long index, String moreAdvice) {
         return new StorageException(
                 ErrorCode.STORAGE_FAILED,
                 Advice.with(
-                        why, "Pass --base with a backup from index " + index + " or later, or try another member."));
+                        why,
+                        "Pass --base with a backup from index " + index + " or later, or try another member."
+                                + moreAdvice));
     }
 
     @Override
@@ -107,7 +136,7 @@ public final class HistoryLog extends StoredLog {
         if (!LogChain.link(previous, entry.term(), entry.batch().digest(context))
                 .equals(entry.hash())) {
             requireNoGap();
-            throw cannotReplay("entry " + entry.index() + " does not continue the state before it", entry.index());
+            throw cannotReplay("entry " + entry.index() + " does not continue the state before it", entry.index(), "");
         }
     }
 
@@ -140,11 +169,20 @@ public final class HistoryLog extends StoredLog {
         return kept.gaps(boundary);
     }
 
-    /** A sentence for each gap. Damage within a file is known once {@link #each} has read it. */
-    public List<String> describeGaps() {
-        return gaps().stream()
-                .map(gap -> "the history has a gap: it lacks the entries " + gap.first() + " to " + gap.last() + ".")
-                .toList();
+    /** A note for each gap or doubt. Damage within a file is known once {@link #each} has read it. */
+    public List<String> describeFlaws() {
+        List<String> flaws = new ArrayList<>();
+        for (HistorySpan gap : gaps()) {
+            flaws.add("the history has a gap: it lacks the entries " + gap.first() + " to " + gap.last() + ".");
+        }
+        if (doubted > 0) {
+            flaws.add(describeDoubt() + ". Those commands are marked maybe-undone.");
+        }
+        if (kept.last() > logEnd) {
+            flaws.add("the history goes beyond the log, as after a crash or when an older copy was put back. Its"
+                    + " entries after " + logEnd + " are not read.");
+        }
+        return flaws;
     }
 
     /** A sentence on what the history itself holds. */

@@ -89,6 +89,9 @@ public final class MemberHistory {
                     e.code() == ErrorCode.DIRECTORY_IN_USE
                             ? "the member is running, so only its history is read, which may lack the newest commands."
                             : "only the history is read, because the log does not open: " + e.getMessage());
+            if (e.code() != ErrorCode.DIRECTORY_IN_USE) {
+                warnings.accept("without the log, commands that were undone by an older copy cannot be told apart.");
+            }
             return reading.from(withoutLogs);
         }
     }
@@ -107,9 +110,14 @@ public final class MemberHistory {
 
     public HistoryLog of(MemberLogs logs, GroupDefinition group) throws StorageException {
         GroupHistory kept = groups.getOrDefault(group.id(), new GroupHistory(List.of(), warnings));
-        StoredLog log = logs.disk().equals(withoutLogs.disk()) ? null : logs.of(group);
+        boolean opened = !logs.disk().equals(withoutLogs.disk());
+        StoredLog log = opened ? logs.of(group) : null;
         if (log != null) {
             return new HistoryLog(logs, kept, log.history(), true);
+        }
+        if (opened && kept.last() > 0) {
+            warnings.accept("group " + group.name() + ": its history is not read, because no log confirms it.");
+            kept = new GroupHistory(List.of(), warnings);
         }
         Configuration charter = kept.newest().map(HistoryEpoch::charter).orElse(null);
         EpochHistory epochs = logs.file().history().excerpt(group, kept.certificates(), charter);

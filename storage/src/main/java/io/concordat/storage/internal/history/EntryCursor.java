@@ -21,10 +21,15 @@ final class EntryCursor implements Closeable {
     private final HistoryEpoch epoch;
     private final long last;
     private long index;
+    private long offset = EntryFile.HEADER_BYTES;
 
     EntryCursor(EntryFile file) throws IOException, MalformedException {
+        this(file, file.indexes().last());
+    }
+
+    EntryCursor(EntryFile file, long last) throws IOException, MalformedException {
         this.index = file.indexes().first() - 1;
-        this.last = file.indexes().last();
+        this.last = last;
         this.in = new BufferedInputStream(Files.newInputStream(file.path()), 64 << 10);
         try {
             in.skipNBytes(EntryFile.HEADER_BYTES);
@@ -41,6 +46,17 @@ final class EntryCursor implements Closeable {
 
     HistoryEpoch epoch() {
         return epoch;
+    }
+
+    /** Where the next entry begins in the file. */
+    long offset() {
+        return offset;
+    }
+
+    void skipTo(long next) throws IOException, MalformedException {
+        for (; index + 1 < next; index++) {
+            frame();
+        }
     }
 
     /** Passes over damaged entries, and throws if the rest of the file is unreadable. Null at the end. */
@@ -75,6 +91,7 @@ final class EntryCursor implements Closeable {
             throw new MalformedException("it is damaged");
         }
         Bytes content = Bytes.wrap(in.readNBytes(length));
+        offset += (long) EntryFile.FRAME_BYTES + content.length();
         return fields.u32() == RecordFormat.crc(content) ? content : null;
     }
 

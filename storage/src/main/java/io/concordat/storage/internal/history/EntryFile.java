@@ -8,10 +8,12 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.runtime.internal.PortableFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The header is rewritten after each append. So a reader never meets the unfinished end of a file, and can skip a
  * file without reading its entries.
+ *
+ * <p>A file with entries that the member's log does not confirm is set aside as GROUP-NUMBER.aside-LASTINDEX. No tool
+ * lists its entries.
  *
  * @param proposed the times of the entries that have requests, in milliseconds on the clocks of their proposers
  * @param written when the entries were written, on the member's own clock, which no faulty proposer can influence
@@ -48,18 +54,47 @@ public record EntryFile(
     private static final int WRITE_BYTES = 64 << 10;
     private static final int POSITION_BYTES = Long.BYTES + Hash.LENGTH;
     private static final Pattern NAME = Pattern.compile("\\d{1,9}-\\d{12}");
+    private static final String ASIDE = ".aside-";
+    private static final Pattern ASIDE_NAME = Pattern.compile(NAME.pattern() + Pattern.quote(ASIDE) + "\\d+");
 
     /** The files of each group in the order in which they were begun. A missing folder has none. */
     static List<Path> list(Path folder) throws IOException {
+        return list(folder, NAME);
+    }
+
+    static List<Path> list(Path folder, Pattern names) throws IOException {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }
         try (Stream<Path> all = Files.list(folder)) {
             return all.filter(path ->
-                            NAME.matcher(String.valueOf(path.getFileName())).matches())
+                            names.matcher(String.valueOf(path.getFileName())).matches())
                     .sorted()
                     .toList();
         }
+    }
+
+    static List<Path> listAside(Path folder) throws IOException {
+        return list(folder, ASIDE_NAME);
+    }
+
+    static boolean isAside(Path path) {
+        return String.valueOf(path.getFileName()).contains(ASIDE);
+    }
+
+    /** Returns the file under its new name. */
+    EntryFile setAside() throws IOException {
+        return renamed(path.resolveSibling(path.getFileName() + ASIDE + indexes.last()));
+    }
+
+    /** Where the file was before it was set aside. */
+    Path usualPath() {
+        return path.resolveSibling(name(groupOf(path), numberOf(path)));
+    }
+
+    EntryFile renamed(Path to) throws IOException {
+        PortableFiles.rename(path, to);
+        return new EntryFile(to, context, indexes, proposed, written);
     }
 
     static String name(int group, long number) {
@@ -71,7 +106,7 @@ public record EntryFile(
     }
 
     static long numberOf(Path path) {
-        return Long.parseLong(String.valueOf(path.getFileName()).split("-", -1)[1]);
+        return Long.parseLong(String.valueOf(path.getFileName()).split("[-.]", -1)[1]);
     }
 
     /** Reads only the header. Null if no entry has been written yet. */
@@ -114,13 +149,38 @@ public record EntryFile(
         return new HistorySpan(in.u64(), in.u64());
     }
 
+    /**
+     * Searches only the end of the file, so that files can be compared without reading them. A torn append, or a
+     * command that looks like a frame, gives a wrong hash.
+     */
+    Optional<Hash> probableLastHash() {
+        try (InputStream in = Files.newInputStream(path)) {
+            in.skipNBytes(Files.size(path) - WRITE_BYTES);
+            byte[] end = in.readNBytes(WRITE_BYTES);
+            ByteBuffer lengths = ByteBuffer.wrap(end);
+            for (int at = 0; at + FRAME_BYTES + POSITION_BYTES <= end.length; at++) {
+                if (lengths.getInt(at) == end.length - at - FRAME_BYTES) {
+                    return Optional.of(new Hash(Bytes.wrap(end).slice(at + FRAME_BYTES + Long.BYTES, Hash.LENGTH)));
+                }
+            }
+            return Optional.empty();
+        } catch (IOException reportedByListings) {
+            return Optional.empty();
+        }
+    }
+
     static EntryFile create(Path path, GroupContext context, HistoryEpoch epoch) throws IOException {
         EntryFile file = new EntryFile(path, context, HistorySpan.EMPTY, HistorySpan.EMPTY, HistorySpan.EMPTY);
+        file.create(epoch);
+        return file;
+    }
+
+    /** Writes all that comes before the entries. */
+    void create(HistoryEpoch epoch) throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(path, StandardOpenOption.CREATE_NEW))) {
-            write(out, file.encode());
+            write(out, encode());
             writeFrame(out, Bytes.EMPTY, epoch.encode());
         }
-        return file;
     }
 
     /** Returns the file as it is afterwards. After an exception, nothing more may be appended. */
@@ -136,9 +196,7 @@ public record EntryFile(
                         .raw(entry.hash().bytes());
                 writeFrame(out, position.toBytes(), entry.batch().encoded());
                 held = held.with(entry.index());
-                times = entry.batch().bundles().isEmpty()
-                        ? times
-                        : times.with(entry.batch().wallMillis());
+                times = withTimeOf(entry, times);
             }
             out.flush();
             EntryFile longer = new EntryFile(path, context, held, times, written.with(nowMillis));
@@ -147,6 +205,12 @@ public record EntryFile(
             out.flush();
             return longer;
         }
+    }
+
+    static HistorySpan withTimeOf(LogEntry entry, HistorySpan proposed) {
+        return entry.batch().bundles().isEmpty()
+                ? proposed
+                : proposed.with(entry.batch().wallMillis());
     }
 
     static long sizeOf(LogEntry entry) {

@@ -3,6 +3,9 @@ package io.concordat.storage.internal.history;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** What the history holds of one group. Does no I/O, so a hanging disk blocks no reader of metrics. Thread-safe. */
 final class GroupFiles {
@@ -12,8 +15,12 @@ final class GroupFiles {
     private long bytes;
     private long last;
 
-    /** A file that cannot be read has no {@code indexes}, but takes space and expires like any other. */
-    record Held(Path path, HistorySpan indexes, HistorySpan written, long length) {
+    /** A file that cannot be read has no {@code header}, but takes space and expires like any other. */
+    record Held(Path path, @Nullable EntryFile header, HistorySpan written, long length) {
+        HistorySpan indexes() {
+            return header == null ? HistorySpan.EMPTY : header.indexes();
+        }
+
         long bytes() {
             return (length / BLOCK_BYTES + 1) * BLOCK_BYTES;
         }
@@ -33,6 +40,32 @@ final class GroupFiles {
 
     synchronized List<Path> paths() {
         return List.copyOf(files.keySet());
+    }
+
+    /** Oldest first. */
+    synchronized List<EntryFile> readable() {
+        return files.values().stream()
+                .flatMap(file -> Stream.ofNullable(file.header()))
+                .toList();
+    }
+
+    /** The readable files, up to the first whose time of writing fails the test. */
+    synchronized List<EntryFile> oldestWhile(Predicate<HistorySpan> written) {
+        return files.values().stream()
+                .flatMap(file -> Stream.ofNullable(file.header()))
+                .takeWhile(file -> written.test(file.written()))
+                .toList();
+    }
+
+    /** Empty for a file that is missing or unreadable. */
+    synchronized HistorySpan indexesOf(Path path) {
+        Held file = files.get(path);
+        return file == null ? HistorySpan.EMPTY : file.indexes();
+    }
+
+    /** The later entries have been set aside. */
+    synchronized void endAt(long index) {
+        last = Math.min(last, index);
     }
 
     synchronized int count() {

@@ -2,6 +2,7 @@ package io.concordat.storage.internal.history;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.HandoverCertificate;
@@ -64,6 +65,12 @@ public final class GroupHistory {
                 warnings.accept(describe(path, e));
             }
         }
+        List<Path> aside = EntryFile.listAside(data.resolve(EntryFile.FOLDER));
+        if (!aside.isEmpty()) {
+            warnings.accept("entries that the member's log did not confirm are not read. They are set aside in files"
+                    + " such as " + aside.get(0) + ". If the cluster itself never went back to an older copy, they"
+                    + " are real: stop the member, and remove the endings of those names.");
+        }
         SortedMap<Integer, GroupHistory> groups = new TreeMap<>();
         found.forEach((group, its) -> groups.put(group, new GroupHistory(its, warnings)));
         return groups;
@@ -109,37 +116,77 @@ public final class GroupHistory {
                 .toList();
     }
 
+    /**
+     * The last index up to {@code end} that may come from a log that was replaced; 0 for none. The hashes show that two
+     * logs differ, but not since when, so all earlier entries are in doubt too. A gap can hide the difference.
+     *
+     * @param hash of the entry {@code end} in the member's log; null without a log
+     */
+    public long lastDoubted(long end, @Nullable Hash hash) {
+        ChainMatch withLog = ChainMatch.at(files, end, hash);
+        long doubted = withLog == ChainMatch.DIFFERENT ? end : 0;
+        EntryFile furthest = null;
+        for (EntryFile file : files) {
+            long first = file.indexes().first();
+            if (withLog != ChainMatch.UNKNOWN && first > end) {
+                break;
+            }
+            boolean further = furthest == null
+                    || file.indexes().last() > furthest.indexes().last();
+            if (furthest != null
+                    && (further ? ChainMatch.between(furthest, file) : ChainMatch.between(file, furthest))
+                            == ChainMatch.DIFFERENT) {
+                // Of two files with the same index, either may be the real one.
+                doubted = Math.max(doubted, first > furthest.indexes().last() ? first - 1 : last());
+            }
+            furthest = further ? file : furthest;
+        }
+        return first() > end ? 0 : Math.min(doubted, end);
+    }
+
     /** The intact entries of the {@code wanted} files up to {@code end}, in order and each once. */
     public void each(Predicate<EntryFile> wanted, long end, StoredLog.Entries entries) throws StorageException {
         long next = 0;
-        for (EntryFile file : files) {
-            HistorySpan due = new HistorySpan(
-                    Math.max(next, file.indexes().first()),
-                    Math.min(end, file.indexes().last()));
-            if (!due.isEmpty() && wanted.test(file)) {
-                read(file, due, entries);
+        for (int at = 0; at < files.size(); at++) {
+            HistorySpan due = files.get(at).indexes().within(next, end);
+            if (!due.isEmpty() && wanted.test(files.get(at))) {
+                read(at, due, entries);
                 next = due.last() + 1;
             }
         }
     }
 
-    private void read(EntryFile file, HistorySpan due, StoredLog.Entries entries) throws StorageException {
+    private void read(int at, HistorySpan due, StoredLog.Entries entries) throws StorageException {
+        EntryFile file = files.get(at);
         long next = due.first();
-        try (EntryCursor cursor = new EntryCursor(file)) {
+        try (EntryCursor cursor = new EntryCursor(file, due.last())) {
             recent = cursor.epoch().charter();
-            for (LogEntry entry = cursor.next(); entry != null && entry.index() <= due.last(); entry = cursor.next()) {
-                if (entry.index() >= next) {
-                    lacks(next, entry.index() - 1);
-                    next = entry.index() + 1;
-                    entries.next(entry);
-                }
+            cursor.skipTo(next);
+            for (LogEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
+                fill(at, next, entry.index() - 1, entries);
+                next = entry.index() + 1;
+                entries.next(entry);
             }
         } catch (StorageException ofTheCaller) {
             throw ofTheCaller;
         } catch (IOException | MalformedException e) {
             warnings.accept(describe(file.path(), e));
         }
-        lacks(next, due.last());
+        fill(at, next, due.last(), entries);
+    }
+
+    /** Takes what a {@code damaged} file lacks from the later files, which may include those of another member. */
+    private void fill(int damaged, long first, long last, StoredLog.Entries entries) throws StorageException {
+        long next = first;
+        for (int at = damaged + 1; next <= last && at < files.size(); at++) {
+            HistorySpan due = files.get(at).indexes().within(next, last);
+            if (!due.isEmpty()) {
+                lacks(next, due.first() - 1);
+                read(at, due, entries);
+                next = due.last() + 1;
+            }
+        }
+        lacks(next, last);
     }
 
     private void lacks(long first, long last) {
@@ -171,13 +218,15 @@ public final class GroupHistory {
     }
 
     private Optional<HistoryEpoch> epoch(long epoch) {
+        List<HistorySpan> damaged = new ArrayList<>();
         for (EntryFile file : epochs.getOrDefault(epoch, List.of())) {
             try (EntryCursor cursor = new EntryCursor(file)) {
                 return Optional.of(cursor.epoch());
             } catch (IOException | MalformedException e) {
-                lacks(file.indexes().first(), file.indexes().last());
+                damaged.add(file.indexes());
             }
         }
+        unreadable.addAll(damaged);
         return Optional.empty();
     }
 }

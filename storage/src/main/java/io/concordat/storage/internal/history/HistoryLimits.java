@@ -1,5 +1,7 @@
 package io.concordat.storage.internal.history;
 
+import java.io.IOException;
+
 /**
  * How much history a member keeps.
  *
@@ -8,12 +10,21 @@ package io.concordat.storage.internal.history;
  * @param reserve {@code disk.reserve}
  */
 public record HistoryLimits(long bytes, long ageMillis, long reserve) {
+    /** A smaller size is taken for a number whose unit was forgotten, and must not erase the history. */
+    static final long SMALLEST_BYTES = 64 << 10;
+
     /** History is deleted file by file, so one file holds at most this part of its size and of its age. */
     private static final int STEPS = 16;
 
     /** What may be written before snapshots are refused, which happens at 125% of the reserve. */
     long spare(long usable) {
         return usable - reserve - reserve / 4;
+    }
+
+    void requireSpare(long usable, long needed) throws IOException {
+        if (spare(usable) < needed) {
+            throw new IOException("the free space is near disk.reserve");
+        }
     }
 
     /**
@@ -32,6 +43,11 @@ public record HistoryLimits(long bytes, long ageMillis, long reserve) {
 
     boolean mayAppend(HistorySpan written, long nowMillis) {
         return ageMillis == 0 || Math.abs(nowMillis - written.first()) <= ageMillis / STEPS;
+    }
+
+    /** Whether a file's first entries cannot wait for the others to expire, as after the age was set or lowered. */
+    boolean overdue(HistorySpan written, long nowMillis) {
+        return expired(nowMillis - written.first() - ageMillis / STEPS);
     }
 
     boolean expired(long fileAgeMillis) {

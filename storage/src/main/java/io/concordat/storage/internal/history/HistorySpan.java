@@ -12,6 +12,10 @@ public record HistorySpan(long first, long last) {
         return Math.max(first, from) <= Math.min(last, to);
     }
 
+    HistorySpan within(long from, long to) {
+        return new HistorySpan(Math.max(first, from), Math.min(last, to));
+    }
+
     public HistorySpan with(long value) {
         return new HistorySpan(Math.min(first, value), Math.max(last, value));
     }

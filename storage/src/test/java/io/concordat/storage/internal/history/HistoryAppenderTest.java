@@ -5,12 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
+import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
+import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.engine.disk.Completion.Awaited;
 import io.concordat.engine.disk.InMemoryDisk;
+import io.concordat.engine.disk.KeyValueStore;
+import io.concordat.engine.disk.KeyValueStore.Change;
 import io.concordat.engine.internal.epoch.TestEpochs;
+import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
+import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,11 +26,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a history holds after restarts, damage and lack of space. The test takes the place of the writing thread. */
 class HistoryAppenderTest {
@@ -37,6 +50,11 @@ class HistoryAppenderTest {
 
     private final List<String> warnings = new ArrayList<>();
     private long now = 1_000 * HOUR;
+    private final KeyValueStore log = new InMemoryDisk().store();
+
+    /** What the cluster has agreed on, by group. */
+    private final Map<Integer, TreeMap<Long, LogEntry>> agreed = new HashMap<>();
+
     private long usedByOthers;
     private HistoryAppender history;
 
@@ -53,6 +71,156 @@ class HistoryAppenderTest {
         assertThat(indexes(read(0))).isEqualTo(range(1, 30));
         assertThat(EntryFile.read(files().get(1), CLUSTER).indexes()).isEqualTo(new HistorySpan(21, 30));
         assertThat(history.gaps(0)).isZero();
+    }
+
+    @Test
+    void undoneEntriesAreSetAsideBeforeAnyNewOneArrives() throws Exception {
+        write(0, 1, 120);
+        for (long copied : List.of(70L, 60L, 7L)) {
+            undoAfter(0, copied);
+            start();
+            history.writeQueued();
+            assertHoldsTheAgreed(0, 1, copied);
+            write(0, 3, 130);
+            assertHoldsTheAgreed(0, 1, 130);
+        }
+        assertThat(warnings).isNotEmpty().allMatch(warning -> warning.contains("set aside"));
+        assertThat(history.gaps(0)).isZero();
+        now += 5 * HOUR;
+        start(8 * MIB, 4 * HOUR);
+        history.writeQueued();
+        assertThat(aside()).isEmpty();
+    }
+
+    @Test
+    void aSnapshotThatIsFetchedAtOnceDoesNotHideUndoneEntries() throws Exception {
+        write(0, 1, 10);
+        undoAfter(0, 4);
+        start();
+        commit(0, 20);
+        deleteFromLog(0, 1, 20);
+        history.writeQueued();
+        assertHoldsTheAgreed(0, 1, 4);
+    }
+
+    @Test
+    void entriesThatALeaderReplacesAfterTheStartAreSetAside() throws Exception {
+        write(0, 1, 10);
+        start();
+        write(0, 1, 5);
+        undoAfter(0, 7);
+        write(0, 6, 9);
+        assertHoldsTheAgreed(0, 1, 9);
+    }
+
+    @Test
+    void aLogThatWentItsOwnWayWhileTheHistoryWasOffIsDetected() throws Exception {
+        write(0, 1, 10);
+        undoAfter(0, 4);
+        commit(0, 20);
+        start();
+        history.writeQueued();
+        assertHoldsTheAgreed(0, 1, 4);
+
+        undoAfter(0, 1);
+        commit(0, 20);
+        start();
+        deleteFromLog(0, 1, 4);
+        history.writeQueued();
+        assertThat(files()).as("the log no longer shows where the two parted").isEmpty();
+    }
+
+    @Test
+    void aGroupWithoutALogKeepsItsHistoryUntilItsNumberIsUsedAgain() throws Exception {
+        write(0, 1, 2);
+        write(1, 1, 10);
+        deleteFromLog(1, 1, Long.MAX_VALUE);
+        start();
+        history.writeQueued();
+        assertHoldsTheAgreed(1, 1, 10);
+        undoAfter(1, 1);
+        write(1, 1, 1);
+        assertHoldsTheAgreed(1, 1, 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {5, 115, 121})
+    void aMemberThatWentBackAloneGetsItsHistoryBack(long firstExecuted) throws Exception {
+        write(0, 1, 120);
+        for (long lost : List.of(20L, 8L)) {
+            deleteFromLog(0, lost, Long.MAX_VALUE);
+            start();
+            history.writeQueued();
+        }
+        write(0, firstExecuted, 125);
+        assertHoldsTheAgreed(0, 1, 125);
+        assertThat(history.gaps(0)).isZero();
+        assertThat(aside()).isEmpty();
+    }
+
+    @Test
+    void aReaderDoubtsEverythingBeforeABreakInTheChain() throws Exception {
+        write(0, 1, 10);
+        Path undone = Files.move(files().get(0), data.resolve("undone"));
+        undoAfter(0, 4);
+        start();
+        write(0, 11, 15);
+        Files.move(undone, files().get(0).resolveSibling(EntryFile.name(0, 0)));
+        assertThat(read(0).lastDoubted(15, null)).isEqualTo(10);
+        assertThat(List.of(4L, 7L, 12L))
+                .map(start ->
+                        read(0).lastDoubted(start, agreed.get(0).get(start).hash()))
+                .containsExactly(0L, 7L, 10L);
+    }
+
+    @Test
+    void theFileOfAnotherMemberReplacesWhatIsDamaged() throws Exception {
+        write(0, 1, 10);
+        Path own = files().get(0);
+        Files.copy(own, own.resolveSibling("0-900000000001"));
+        byte[] bytes = Files.readAllBytes(own);
+        bytes[25_000] ^= 1;
+        Files.write(own, Arrays.copyOf(bytes, 70_000));
+        assertHoldsTheAgreed(0, 1, 10);
+    }
+
+    @Test
+    void expiredEntriesDoNotReturnAtARestart() throws Exception {
+        write(0, 1, 5);
+        now += 5 * HOUR;
+        for (int restarts = 0; restarts < 3; restarts++) {
+            start(8 * MIB, 4 * HOUR);
+            write(0, 1, 5);
+            assertThat(files()).isEmpty();
+        }
+        undoAfter(0, 3);
+        start(8 * MIB, 4 * HOUR);
+        write(0, 1, 6);
+        assertHoldsTheAgreed(0, 4, 6);
+    }
+
+    @Test
+    void anAgeThatIsSetLaterErasesOnlyTheOlderEntriesOfAFile() throws Exception {
+        for (int index = 1; index <= 10; index++) {
+            now += HOUR;
+            write(0, index, index);
+        }
+        start(8 * MIB, 4 * HOUR);
+        for (long first = 6; first <= 10; first++, now += HOUR) {
+            write(0, 1, 10);
+            assertHoldsTheAgreed(0, first, 10);
+            assertThat(used()).isLessThan((12 - first) * 10_000);
+        }
+        history.writeQueued();
+        assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void aSizeWithoutAUnitDeletesNothing() throws Exception {
+        write(0, 1, 5);
+        assertThat(HistoryAppender.start(data, CLUSTER, new HistoryLimits(65_535, 1, RESERVE), log))
+                .isNull();
+        assertHoldsTheAgreed(0, 1, 5);
     }
 
     @Test
@@ -240,12 +408,59 @@ class HistoryAppenderTest {
                 return CAPACITY;
             }
         };
-        history = new HistoryAppender(site, new HistoryLimits(bytes, ageMillis, RESERVE), new InMemoryDisk().store());
+        history = new HistoryAppender(site, new HistoryLimits(bytes, ageMillis, RESERVE), log);
     }
 
     private void write(int group, long first, long last) {
-        range(first, last).forEach(index -> history.keep(ORIGIN.forGroup(group, 0), null, entry(index, 10_000)));
+        commit(group, last);
+        range(first, last)
+                .forEach(index -> history.keep(
+                        ORIGIN.forGroup(group, 0), null, agreed.get(group).get(index)));
         history.writeQueued();
+    }
+
+    /** Extends the member's log, but not its history. */
+    private void commit(int group, long last) {
+        TreeMap<Long, LogEntry> entries = agreed.computeIfAbsent(group, same -> new TreeMap<>());
+        GroupContext context = new GroupContext(CLUSTER, group, 0);
+        Hash hash = Hash.ZERO;
+        for (long index = 1; index <= last; index++) {
+            if (!entries.containsKey(index)) {
+                entries.put(index, LogChain.append(hash, 1, entry(index, 10_000).batch(), context));
+            }
+            hash = entries.get(index).hash();
+            Bytes record = RecordFormat.encode(new StoredRecord(group, RecordKind.BATCH, index, 1, hash, Bytes.EMPTY));
+            log.write(List.of(new Change.Put(RecordFormat.key(group, RecordKind.BATCH, index), record)), new Awaited());
+        }
+    }
+
+    private void deleteFromLog(int group, long from, long before) {
+        Change deletion = new Change.DeleteRange(
+                RecordFormat.key(group, RecordKind.BATCH, from), RecordFormat.key(group, RecordKind.BATCH, before));
+        log.write(List.of(deletion), new Awaited());
+    }
+
+    /** The whole cluster goes back, so the later indexes get other entries. */
+    private void undoAfter(int group, long index) {
+        deleteFromLog(group, index + 1, Long.MAX_VALUE);
+        agreed.get(group).tailMap(index, false).clear();
+        now++;
+    }
+
+    private void assertHoldsTheAgreed(int group, long first, long last) throws IOException {
+        List<Hash> hashes = new ArrayList<>();
+        GroupHistory kept = read(group);
+        kept.each(file -> true, Long.MAX_VALUE, entry -> hashes.add(entry.hash()));
+        assertThat(hashes)
+                .isEqualTo(range(first, last).stream()
+                        .map(index -> agreed.get(group).get(index).hash())
+                        .toList());
+        assertThat(kept.gaps(last)).isEmpty();
+        assertThat(kept.lastDoubted(last, null)).isZero();
+    }
+
+    private List<Path> aside() throws IOException {
+        return EntryFile.listAside(data.resolve(EntryFile.FOLDER));
     }
 
     private void writeWithWrongClock(long index, long errorMillis) {
