@@ -64,7 +64,7 @@ public record Settings(SortedMap<String, String> values) {
         private static final Pattern QUANTITY =
                 Pattern.compile("(\\d{1,19}(?:\\.\\d{1,18})?|\\.\\d{1,18})\\s*(\\p{L}*)\\s*");
         private static final Pattern SIZE_UNIT = Pattern.compile("([kmgt])(|i|ib|b)");
-        private static final String DURATION = "a duration such as 500ms, 30s or 5m";
+        private static final String DURATION = "a duration such as 500ms, 30s, 5m or 14d";
         private static final String SIZE = "a size such as 64MiB";
 
         private Units() {}

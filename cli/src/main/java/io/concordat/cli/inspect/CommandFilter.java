@@ -31,7 +31,8 @@ final class CommandFilter {
             paramLabel = "TIME",
             converter = Time.class,
             description = "Only commands that were proposed at or after this time, such as 2030-01-31T14:00:00Z,"
-                    + " 2030-01-31, 'yesterday 14:00' or 2h. Without a zone, it is this host's time.")
+                    + " 2030-01-31, 'yesterday 14:00' or 2h (m and M are minutes). Without a zone, it is this"
+                    + " host's time.")
     private TimeArgument since = new TimeArgument(Instant.MIN, true);
 
     @Option(
@@ -52,6 +53,9 @@ final class CommandFilter {
             paramLabel = "TEXT",
             description = "Only commands that contain this text, UUID, number, date or FIELD=VALUE.")
     private @Nullable String text;
+
+    @Option(names = "--grep-replies", description = "As --replies, and --grep also matches replies and refusals.")
+    boolean searchesReplies;
 
     @Option(
             names = {"-i", "--ignore-case"},
@@ -77,6 +81,9 @@ final class CommandFilter {
         if (from < 0 || from > to || !since.instant().isBefore(before.instant())) {
             throw CommandFailed.usage(
                     "no command can be in this range", "0 <= --from <= --to, and --since earlier than --before");
+        }
+        if (searchesReplies && text == null) {
+            throw CommandFailed.usage("--grep-replies has nothing to search for", "--grep TEXT --grep-replies");
         }
         if (!since.exact()) {
             notes.accept("--since is read as " + since.instant() + ".");
@@ -106,8 +113,8 @@ final class CommandFilter {
                 || (client.length() >= SHORTEST_KEY && key.startsWith(client.toLowerCase(Locale.ROOT)));
     }
 
-    boolean admitsCommand(Bytes command, Object shown, @Nullable Object decoded) {
-        return wanted == null || ShownBytes.contains(wanted, command, shown, decoded);
+    boolean admitsContent(Bytes bytes, Object shown, @Nullable Object decoded) {
+        return wanted == null || ShownBytes.contains(wanted, bytes, shown, decoded);
     }
 
     boolean namesCaller() {

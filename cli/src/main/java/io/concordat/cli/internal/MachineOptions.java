@@ -91,6 +91,11 @@ public final class MachineOptions {
                     .asSubclass(StateMachine.class);
             constructor = constructor(type, classAndVersion.length > 1, store != null);
             constructor.setAccessible(true);
+        } catch (ClassNotFoundException | NoClassDefFoundError e) {
+            throw CommandFailed.usage(
+                    "the state machine " + name + " cannot be loaded: " + e,
+                    "the full name of a class in --classpath, which must also name its libraries. Unpack a Spring Boot"
+                            + " jar with `jar xf`, and pass --classpath 'BOOT-INF/classes:BOOT-INF/lib/*'");
         } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
             throw CommandFailed.usage(
                     "the state machine " + name + " cannot be loaded: " + e,

@@ -101,6 +101,31 @@ class SearchTest {
                 .isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "2031-05-06 14:00 UTC,true",
+        "2031-05-06 14:00,true",
+        "2031-05-07 00:00 +10,true",
+        "at=2031-05-06 16:00 Europe/Berlin,true",
+        "2031-05-06T14:00:07Z,true",
+        "2031-05-06T14:00:07.12Z,true",
+        "2031-05-06T14:00:07.120Z,false",
+        "2031-05-06T14:00:00Z,false",
+        "2031-05-06 13:59 UTC,false",
+        "2031-05-06 14:00 +01,false"
+    })
+    void aTimeMatchesAtTheTypedPrecisionInAnyZone(String typed, boolean found) {
+        assertThat(List.of("2031-05-06T14:00:07.123456Z", "2031-05-06T16:00:07.123+02:00[Europe/Berlin]"))
+                .allMatch(stored -> new SearchTerm(typed, false).occursIn(Map.of("at", stored)) == found);
+    }
+
+    @Test
+    void aTimeIsFoundWithinATextButIsNotTheKeyOfALaterMoment() {
+        SearchTerm minute = new SearchTerm("2031-05-06 14:00 UTC", false);
+        assertThat(minute.occursIn("due 2031-05-06T14:00:07Z.")).isTrue();
+        assertThat(minute.is("2031-05-06T14:00:07Z")).isFalse();
+    }
+
     @Test
     void caseIsIgnoredOnRequest() {
         assertThat(List.of("open", "STRASSE", "Alice"))

@@ -198,6 +198,27 @@ class TypedInspectionTest {
     }
 
     @Test
+    void repliesAreSearchedOnlyOnRequest() {
+        String log = "inspect log ./c/node-1" + HEAP;
+        assertThat(run(log + " --grep gone --published").exits(0).out()).isEmpty();
+        assertThat(run(log + " --grep gone --published --grep-replies").out()).hasLineCount(1);
+        assertThat(run(log + " --grep null --grep-replies").out()).hasLineCount(2);
+        assertThat(run(log + " --grep contract --grep-replies").out())
+                .hasLineCount(1)
+                .contains("reply=");
+        assertThat(run(log + " --grep-replies").exits(2).err()).contains("--grep TEXT");
+    }
+
+    @Test
+    void aMissingClassGetsAdviceOnTheClassPath() {
+        assertThat(run("inspect log ./c/node-1 --machine heap=shop.Missing")
+                        .exits(2)
+                        .err())
+                .contains("BOOT-INF/classes")
+                .doesNotContain("constructor");
+    }
+
+    @Test
     void aSearchWithoutAMatchSaysWhatItHasSeen() {
         Ran ran = run("inspect log ./c/node-1 --group heap --grep publish --since 2d")
                 .exits(0);

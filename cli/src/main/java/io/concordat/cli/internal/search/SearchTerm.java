@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.text.Normalizer;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -35,6 +36,8 @@ public final class SearchTerm {
     private static final Pattern UUID_TEXT = Pattern.compile("[\\p{XDigit}-]{36}");
     private static final Pattern FIELD = Pattern.compile("\"?(\\p{L}[\\p{L}\\w]*)\"? ?[:=] ?(.+)");
     private static final Pattern ISO_TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT");
+    private static final Pattern MOMENT =
+            Pattern.compile(ISO_TIME.pattern() + "\\d\\d:[\\d:.]{2,15}(?:Z|[+-]\\d\\d:\\d\\d)");
 
     /** Fewer digits would be found in any large binary value. */
     private static final int FEWEST_DIGITS = 8;
@@ -57,6 +60,7 @@ public final class SearchTerm {
     private final String typed;
     private final List<String> folded;
     private final boolean quoted;
+    private Duration precision = Duration.ZERO;
 
     public SearchTerm(String typed, boolean ignoreCase) {
         this(typed, ignoreCase, true);
@@ -85,6 +89,7 @@ public final class SearchTerm {
             dates.addAll(written.dates());
         } else {
             instants.addAll(written.instants(ZoneOffset.UTC));
+            precision = written.precision();
         }
         if (written.zone() == null && numbers.isEmpty()) {
             written.dates().forEach(date -> spellings.add(date + (time == null ? "" : "T" + time)));
@@ -120,7 +125,7 @@ public final class SearchTerm {
             return fields.entrySet().stream()
                     .anyMatch(each -> inParts(each.getKey())
                             || inParts(each.getValue())
-                            || forField(String.valueOf(each.getKey())).is(each.getValue()));
+                            || forField(String.valueOf(each.getKey())).covers(each.getValue()));
         } else if (value instanceof List<?> elements) {
             return elements.stream().anyMatch(this::inParts);
         }
@@ -130,7 +135,12 @@ public final class SearchTerm {
     /** In quotes, a term stands for a whole text, so it is a part only with its quotes. */
     private boolean inText(String text) {
         return (quoted ? folded.subList(0, 1) : folded).stream().anyMatch(fold(text)::contains)
-                || (mayNameIdIn(text) && digitsOf(text).contains(hexDigits));
+                || (mayNameIdIn(text) && digitsOf(text).contains(hexDigits))
+                || (!quoted && hasMomentIn(text));
+    }
+
+    private boolean covers(@Nullable Object value) {
+        return is(value) || (value instanceof String text && coversMoment(text));
     }
 
     /** The term that the value of a field is compared with. */
@@ -146,7 +156,9 @@ public final class SearchTerm {
         } else if (value instanceof Number) {
             return numbers.stream().anyMatch(number -> number.compareTo(new BigDecimal(value.toString())) == 0);
         } else if (value instanceof String text) {
-            return folded.contains(fold(text)) || (isUuid() && digitsOf(text).equals(hexDigits)) || isMoment(text);
+            return folded.contains(fold(text))
+                    || (isUuid() && digitsOf(text).equals(hexDigits))
+                    || isMoment(text, Duration.ofNanos(1));
         }
         return value instanceof Boolean && typed.equalsIgnoreCase(value.toString());
     }
@@ -160,16 +172,27 @@ public final class SearchTerm {
         return is(value)
                 || (value instanceof String text
                         && (text.startsWith(typed)
+                                || coversMoment(text)
                                 || folded.stream().anyMatch(fold(text)::startsWith)
                                 || (mayNameIdIn(text) && digitsOf(text).startsWith(hexDigits))));
     }
 
-    private boolean isMoment(String text) {
+    private boolean hasMomentIn(String text) {
+        return !instants.isEmpty() && MOMENT.matcher(text).results().anyMatch(each -> coversMoment(each.group()));
+    }
+
+    /** 14:00 covers that whole minute, and 14:00:07 that second, whatever the zones of the term and the text. */
+    private boolean coversMoment(String text) {
+        return isMoment(text, precision);
+    }
+
+    private boolean isMoment(String text, Duration within) {
         if (instants.isEmpty() || !ISO_TIME.matcher(text).lookingAt()) {
             return false;
         }
         try {
-            return instants.contains(ZonedDateTime.parse(text).toInstant());
+            Instant moment = ZonedDateTime.parse(text).toInstant();
+            return instants.stream().anyMatch(from -> !moment.isBefore(from) && moment.isBefore(from.plus(within)));
         } catch (DateTimeException withoutZone) {
             return false;
         }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /**
  * A moment on the command line: a date or time, a recent day, an age, or a Unix time.
  *
- * @param exact whether it was written with a date and a zone. Otherwise the user should be told how it was read
+ * @param exact whether it was written in ISO form, with an offset. Otherwise the user should be told how it was read
  */
 public record TimeArgument(Instant instant, boolean exact) {
     private static final String AMOUNT =
@@ -46,8 +46,7 @@ public record TimeArgument(Instant instant, boolean exact) {
             return new TimeArgument(Instant.ofEpochMilli(Long.parseLong(millis)), false);
         }
         WrittenTime written = WrittenTime.of(text);
-        boolean dated = written != null && !written.dates().isEmpty();
-        if (!dated) {
+        if (written == null || written.dates().isEmpty()) {
             written = WrittenTime.of(withDate(text, now.toLocalDate()));
             if (written != null && written.zone() != null) {
                 // It may be another day there than on this host.
@@ -62,7 +61,7 @@ public record TimeArgument(Instant instant, boolean exact) {
             throw new IllegalArgumentException("'" + text + "' can mean "
                     + written.dates().get(0) + " or " + written.dates().get(1) + ": write the date in that form");
         }
-        return new TimeArgument(written.instants(now.getZone()).get(0), dated && written.zone() != null);
+        return new TimeArgument(written.instants(now.getZone()).get(0), false);
     }
 
     /** Replaces a leading name of one of the last seven days. Without such a name, the day is today. */

@@ -1,6 +1,7 @@
 package io.concordat.cli.internal.search;
 
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -22,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * A date, a time of day or both, as people and programs write them.
  *
  * @param dates two if day and month can be swapped, as in 01/02/2030; none if only a time of day is written
+ * @param precision what the last written digit counts
  */
-record WrittenTime(List<LocalDate> dates, @Nullable LocalTime time, @Nullable ZoneId zone) {
+record WrittenTime(List<LocalDate> dates, @Nullable LocalTime time, @Nullable ZoneId zone, Duration precision) {
     private static final int MAX_CHARS = 100;
     private static final Pattern WEEKDAY = Pattern.compile("(?i)^(mon|tue|wed|thu|fri|sat|sun)[a-z]*,? ");
     private static final Pattern COMPACT = Pattern.compile("^(\\d{8})T(\\d\\d)(\\d\\d)(\\d\\d)");
@@ -56,14 +58,14 @@ record WrittenTime(List<LocalDate> dates, @Nullable LocalTime time, @Nullable Zo
         Matcher clock = CLOCK.matcher(plain);
         if (!clock.find()) {
             List<LocalDate> dates = dates(plain);
-            return dates.isEmpty() ? null : new WrittenTime(dates, null, null);
+            return dates.isEmpty() ? null : new WrittenTime(dates, null, null, Duration.ofDays(1));
         }
         String date = plain.substring(0, clock.start()) + plain.substring(clock.end());
         List<LocalDate> dates = dates(date);
         try {
             return dates.isEmpty() && !date.isEmpty()
                     ? null
-                    : new WrittenTime(dates, time(clock), zone(clock.group("zone")));
+                    : new WrittenTime(dates, time(clock), zone(clock.group("zone")), precision(clock));
         } catch (DateTimeException e) {
             return null;
         }
@@ -102,6 +104,15 @@ record WrittenTime(List<LocalDate> dates, @Nullable LocalTime time, @Nullable Zo
         String half = clock.group("half");
         return LocalTime.parse("00" + clock.group("rest").replace(',', '.'))
                 .withHour(half == null || hour > 12 ? hour : hour % 12 + (half.equalsIgnoreCase("p") ? 12 : 0));
+    }
+
+    private static Duration precision(Matcher clock) {
+        String[] parts = clock.group("rest").substring(1).split("[:.,]", -1);
+        return switch (parts.length) {
+            case 1 -> Duration.ofMinutes(1);
+            case 2 -> Duration.ofSeconds(1);
+            default -> Duration.ofNanos((long) Math.pow(10, 9 - parts[2].length()));
+        };
     }
 
     /** Abbreviations such as CST stand for several zones, so only those of this host's zone are understood. */

@@ -67,6 +67,12 @@ class TimeArgumentTest {
     }
 
     @Test
+    void onlyTheIsoFormNeedsNoNote() {
+        assertThat(TimeArgument.parse("2030-07-14T14:00+01:00", NOW).exact()).isTrue();
+        assertThat(TimeArgument.parse("2030-07-14 14:00 CET", NOW).exact()).isFalse();
+    }
+
+    @Test
     void dayAndMonthAreNotGuessed() {
         assertThatThrownBy(() -> TimeArgument.parse("01/02/2030", NOW))
                 .hasMessageContaining("2030-02-01 or 2030-01-02");
