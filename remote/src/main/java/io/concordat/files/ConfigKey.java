@@ -41,7 +41,7 @@ public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, l
         TEXT("text"),
         FLAG("true or false"),
         NUMBER("a whole number"),
-        DURATION("a duration such as 500ms or 30s"),
+        DURATION("a duration such as 500ms, 30s, 5m or 14d"),
         BYTES("a size such as 64MiB");
 
         private final String description;
