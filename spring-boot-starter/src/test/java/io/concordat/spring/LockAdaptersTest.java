@@ -23,6 +23,7 @@ import io.concordat.spring.internal.LockWithTtl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,8 @@ import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.AfterAll;
@@ -103,6 +106,26 @@ class LockAdaptersTest {
             assertThat(context.getBean(ConcordatLockRegistry.class).fence(42))
                     .isEqualTo(holder("billing/42").fence());
         });
+    }
+
+    @EnableSchedulerLock(defaultLockAtMostFor = "2h")
+    static class Reports {
+        @SchedulerLock(name = "annotated", lockAtLeastFor = "1h")
+        public void order(Runnable report) {
+            report.run();
+        }
+    }
+
+    @Test
+    void anAnnotatedJobRunsInOneInstanceAndHasItsFence() {
+        List<Long> fences = new ArrayList<>();
+        for (int instance = 1; instance <= 2; instance++) {
+            application().withUserConfiguration(Reports.class).run(context -> {
+                ConcordatLockProvider locks = context.getBean(ConcordatLockProvider.class);
+                context.getBean(Reports.class).order(() -> fences.add(locks.fence("annotated")));
+            });
+        }
+        assertThat(fences).containsExactly(holder("annotated").fence());
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.concordat.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.api.Node;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
@@ -13,33 +12,20 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.io.DefaultResourceLoader;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
- * Runs the commands of the tutorial in this JVM, because processes would take minutes. A program is a thread, a kill
- * closes it, and a sleep lets the scheduled job run.
+ * Runs the commands of the tutorial in this JVM, because processes would take minutes. A program is a thread, and a
+ * kill interrupts it.
  */
 final class TutorialShell implements AutoCloseable {
-    private static final Duration LOCK_AT_LEAST_FOR = Duration.ofSeconds(3);
-
     private final ClassLoader project;
     private final Path home;
     private final CapturedOutput output;
@@ -64,7 +50,6 @@ final class TutorialShell implements AutoCloseable {
             case "kill" ->
                 kill(words.stream().filter(word -> word.startsWith("$")).toList());
             case "cat" -> cat(home.resolve(words.get(1)), expected.size());
-            case "sleep" -> awaitOneReport();
             default -> throw new AssertionError("unknown command: " + command);
         }
         assertThat(withoutIndexes(output.getOut().substring(before).lines()))
@@ -109,16 +94,16 @@ final class TutorialShell implements AutoCloseable {
         Class<?> program = project.loadClass(words.get(1));
         boolean background = words.contains("&");
         String[] arguments = words.subList(2, words.size() - (background ? 2 : 0)).stream()
-                .map(word -> word.replaceFirst("^(.*=)?(c/|journal\\.txt)", "$1" + home + "/$2"))
+                .map(word -> word.replaceFirst("^(c/|journal\\.txt)", home + "/$1"))
                 .toArray(String[]::new);
         if (!background) {
             main(program, arguments);
             return;
         }
         String variable = "$" + words.get(words.size() - 1).replace("=$!", "");
-        AutoCloseable process =
-                program.getSimpleName().equals("JobService") ? service(program, arguments) : thread(program, arguments);
-        assertThat(running.put(variable, process)).as(variable).isNull();
+        assertThat(running.put(variable, thread(program, arguments)))
+                .as(variable)
+                .isNull();
     }
 
     private static void main(Class<?> program, String[] arguments) throws ReflectiveOperationException {
@@ -153,29 +138,6 @@ final class TutorialShell implements AutoCloseable {
         };
     }
 
-    /** As its main method does, which does not return the context. */
-    private AutoCloseable service(Class<?> program, String[] arguments) {
-        SpringApplication application = new SpringApplication(new DefaultResourceLoader(project), program);
-        application.setRegisterShutdownHook(false);
-        application.setDefaultProperties(Map.of("spring.autoconfigure.exclude", ofOptionalJars()));
-        ClassLoader before = ClassUtils.overrideThreadContextClassLoader(project);
-        try {
-            return application.run(arguments);
-        } finally {
-            Thread.currentThread().setContextClassLoader(before);
-        }
-    }
-
-    /**
-     * The auto-configurations of Spring Integration and of Spring Boot 4's health. The project has neither. This module
-     * compiles against their jars, but lacks the libraries that they need.
-     */
-    private String ofOptionalJars() {
-        return ImportCandidates.load(AutoConfiguration.class, project).getCandidates().stream()
-                .filter(name -> name.contains(".boot.health.") || name.contains(".integration."))
-                .collect(Collectors.joining(","));
-    }
-
     private void kill(List<String> variables) throws Exception {
         for (String variable : variables) {
             Objects.requireNonNull(running.remove(variable), variable).close();
@@ -195,42 +157,13 @@ final class TutorialShell implements AutoCloseable {
         }
     }
 
-    /** Fires the timer of every service until the job runs. Only a slow machine lets the lock end meanwhile. */
-    private void awaitOneReport() {
-        List<ConfigurableApplicationContext> services = running.values().stream()
-                .filter(ConfigurableApplicationContext.class::isInstance)
-                .map(ConfigurableApplicationContext.class::cast)
-                .toList();
-        StarterTest.await(() -> services.stream()
-                .allMatch(service -> service.getBean(Node.class).ready()));
-        long before = reports();
-        long began = System.nanoTime();
-        StarterTest.await(() -> {
-            services.forEach(service -> order(service.getBean("reports")));
-            return reports() > before;
-        });
-        services.forEach(service -> order(service.getBean("reports")));
-        long ordered = reports();
-        long locksEnded = Duration.ofNanos(System.nanoTime() - began).dividedBy(LOCK_AT_LEAST_FOR);
-        assertThat(ordered - before).isBetween(1L, 1 + locksEnded);
-
+    /** The journal was restarted twice, and has followed two upgrades. */
+    void assertJournalHasEachChangeOnce() {
         Path journal = home.resolve("journal.txt");
-        Predicate<String> report = line -> line.contains("Add[task=report]");
-        StarterTest.await(() -> lines(journal).stream().filter(report).count() >= ordered);
-        List<String> changes = new ArrayList<>(withoutIndexes(lines(journal).stream()));
+        StarterTest.await(() -> lines(journal).stream().anyMatch(line -> line.contains("alert: backup")));
+        List<String> changes = withoutIndexes(lines(journal).stream());
         assertThat(changes).filteredOn(line -> line.contains("[Job[")).doesNotHaveDuplicates();
         assertThat(changes).anyMatch(line -> line.startsWith("Cancel[number=3]"));
-    }
-
-    private static void order(Object reports) {
-        ReflectionUtils.invokeMethod(ClassUtils.getMethod(reports.getClass(), "order"), reports);
-    }
-
-    private long reports() {
-        return output.getOut()
-                .lines()
-                .filter(line -> line.startsWith("ordered a report"))
-                .count();
     }
 
     @Override

@@ -57,14 +57,16 @@ class TutorialTest {
     void theCommandsPrintWhatThePageShows(@TempDir Path home, CapturedOutput output) throws Exception {
         try (URLClassLoader project = compiled(Files.createDirectory(home.resolve("classes")));
                 TutorialShell shell = new TutorialShell(project, home, output)) {
-            for (MatchResult block : matches(CONSOLE, Files.readString(PAGE))) {
-                for (MatchResult command : matches(COMMAND, block.group(1))) {
-                    shell.run(command.group(1), command.group(2).lines().toList());
-                }
+            List<MatchResult> commands = matches(CONSOLE, Files.readString(PAGE)).stream()
+                    .flatMap(block -> matches(COMMAND, block.group(1)).stream())
+                    .toList();
+            int last = commands.size() - 1;
+            for (MatchResult command : commands.subList(0, last)) {
+                shell.run(command.group(1), command.group(2).lines().toList());
             }
+            shell.assertJournalHasEachChangeOnce();
+            shell.run(commands.get(last).group(1), List.of());
         }
-
-        assertThat(output.getOut()).contains("ordered a report, with fence ");
     }
 
     private static List<MatchResult> matches(Pattern pattern, String text) {
