@@ -198,6 +198,36 @@ class PatchedSnapshotsTest {
     }
 
     @Test
+    void aPatchOfLargeValuesHoldsLittleMoreThanTheirNewBytes() throws Exception {
+        for (int added : new int[] {1, 600, 2_100, 5_000, 20_000, 100_000}) {
+            int kept = Math.max(2_000, Math.min(added, 20_000));
+            Bytes base = bytes(8 * (kept + 7));
+            Bytes[] parts = new Bytes[16];
+            Arrays.setAll(parts, i -> i % 2 == 0 ? bytes(added) : base.slice(i / 2 * (kept + 7), kept));
+            Bytes target = Bytes.concat(parts);
+
+            Bytes patch = Objects.requireNonNull(Patch.between(base, target, 1 << 20));
+
+            assertThat(Patch.apply(patch, base)).isEqualTo(target);
+            assertThat(patch.length()).isLessThan(8 * added + 200);
+        }
+    }
+
+    @Test
+    void theNextSnapshotRepairsTheDamagedFileOfAnUnchangedChunk() throws Exception {
+        SnapshotStore store = SnapshotStore.open(folder);
+        MerkleState state = States.of(8, 10_000, 200);
+        List<Manifest.Chunk> first = States.write(store, 1, state).chunks();
+        Manifest.Chunk last = first.get(first.size() - 1);
+        folder.flip(last.file(), 30);
+
+        Manifest second = States.write(store, 2, state);
+
+        assertThat(second.chunks()).contains(last);
+        assertThat(LoadedSnapshot.load(store, second).state().root()).isEqualTo(state.root());
+    }
+
+    @Test
     void aPatchGivesItsTargetWhateverWasInsertedRemovedOrRepeated() throws Exception {
         for (int round = 0; round < 500; round++) {
             Bytes base = round % 3 == 0 ? Bytes.wrap(new byte[random.nextInt(2_000)]) : bytes(random.nextInt(2_000));
