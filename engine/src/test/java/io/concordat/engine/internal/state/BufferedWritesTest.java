@@ -108,7 +108,7 @@ class BufferedWritesTest {
 
     /** Repeats {@code call} with a little more stack each time, until it has enough. */
     @SuppressWarnings("InfiniteRecursion") // it ends with the stack
-    private static void withLeastStack(Runnable call) {
+    static void withLeastStack(Runnable call) {
         try {
             withLeastStack(call);
         } catch (StackOverflowError e) {
