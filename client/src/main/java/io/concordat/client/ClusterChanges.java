@@ -284,7 +284,11 @@ public final class ClusterChanges {
 
     /**
      * Withdraws this key's approval, if any. Fails with TIMEOUT if it is too late, because members have signed a change
-     * with that approval. Such a change stays pending, and may take effect until any other one is made.
+     * with that approval. Such a change stays pending, and may take effect until any other one is made. It never blocks
+     * another change.
+     *
+     * <p>Success means that a quorum has dropped the approval without having used it. After NO_QUORUM, too few voters
+     * have confirmed that, so the change may still take effect.
      */
     public CompletableFuture<Void> withdrawApproval(Duration timeout) {
         return aboutApprovals(members -> members.withdraw(Bytes.EMPTY), timeout);

@@ -14,6 +14,7 @@ public interface Group {
      * the node or client, by default 10 seconds. It never blocks: an overloaded group refuses with {@code BUSY}.
      *
      * <p>The commands of one thread are executed in the order of submission, even if they continue in a new session.
+     * Cancelling the future drops a command that has not been sent yet.
      */
     CompletableFuture<Outcome> submit(Bytes command);
 
@@ -37,7 +38,10 @@ public interface Group {
         throw new UnsupportedOperationException("this view of the group " + name() + " takes no sequence; use submit");
     }
 
-    /** The same group and session, with another timeout for each call. */
+    /**
+     * The same group and session, with another timeout for each call. It covers connecting, opening a session and all
+     * retries. With zero or less, a call ends at once.
+     */
     Group within(Duration timeout);
 
     /**
@@ -97,7 +101,8 @@ public interface Group {
     /**
      * Reads the state of the program's own member, without a quorum. It sends no message if the member has reached
      * {@code position}. The answer may be stale by any amount, but it comes from the state after a whole batch at that
-     * position or later. If the member is idle, the query runs on the caller's thread before this returns.
+     * position or later. If the member is idle, the query runs on the caller's thread before this returns. No timeout
+     * ends it then, but an interrupt of that thread reaches it.
      *
      * <p>It is refused with {@code NOT_READY} if the member does not reach the position within the timeout, has
      * stopped or was removed, or has found that its state differs from that of others.

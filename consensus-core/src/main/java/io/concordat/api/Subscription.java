@@ -16,7 +16,9 @@ public interface Subscription extends AutoCloseable {
      *       codec of a {@link TypedGroup} cannot read.
      * </ul>
      *
-     * A cluster that cannot be reached does not end it.
+     * A cluster that cannot be reached does not end it. A revoked key gets WRONG_IDENTITY too, and the voters deliver
+     * no change after the revocation. USAGE can also mean that the group was removed, or has never reached the
+     * listener's index.
      */
     CompletableFuture<Void> ended();
 

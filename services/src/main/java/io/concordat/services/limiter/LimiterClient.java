@@ -88,7 +88,8 @@ public final class LimiterClient {
 
     /**
      * Stores the limit of a name, or of all names that begin like {@code pattern} when it ends in {@code *}. It counts
-     * from this command on; what was consumed is kept.
+     * from this command on; what was consumed is kept, up to the new burst. The rest no longer counts, even if the
+     * burst is raised again.
      */
     public CompletableFuture<Void> store(String pattern, RateLimit limit) {
         LimiterRequest request = new LimiterRequest.Store(Bytes.utf8(pattern), limit);
