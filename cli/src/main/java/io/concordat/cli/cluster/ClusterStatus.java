@@ -54,9 +54,8 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
     }
 
     /** Cheap for the nodes, and answered also while a state machine is blocked. */
-    static ClusterStatus withoutHashes(ClusterClient client, Duration timeout) {
-        return new ClusterStatus(new TreeMap<>())
-                .again(client, client.allMembers(), Long.MAX_VALUE, Duration.ZERO, timeout);
+    static ClusterStatus withoutHashes(ClusterClient client, List<Integer> nodes, Duration timeout) {
+        return new ClusterStatus(new TreeMap<>()).again(client, nodes, Long.MAX_VALUE, Duration.ZERO, timeout);
     }
 
     /** Asks {@code nodes} once more, and keeps the last answers of the others. */

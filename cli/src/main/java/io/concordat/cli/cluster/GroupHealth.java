@@ -58,16 +58,18 @@ record GroupHealth(@Nullable CommandFailed failure, List<Reported> conditions) {
             CommandFailed failure = tryWrite(client, target.timeout());
             List<Reported> reported = new ArrayList<>();
             Duration wait = target.timeout().compareTo(STATUS_WAIT) < 0 ? target.timeout() : STATUS_WAIT;
-            ClusterStatus.withoutHashes(client, wait).answers().forEach((node, answer) -> {
-                if (answer.status() != null) {
-                    answer.status()
-                            .getConditionsMap()
-                            .forEach((code, message) -> reported.add(new Reported(
-                                    node,
-                                    MemberNames.of(client.history(), node),
-                                    new Condition(target.group(), code, message))));
-                }
-            });
+            ClusterStatus.withoutHashes(client, client.allMembers(), wait)
+                    .answers()
+                    .forEach((node, answer) -> {
+                        if (answer.status() != null) {
+                            answer.status()
+                                    .getConditionsMap()
+                                    .forEach((code, message) -> reported.add(new Reported(
+                                            node,
+                                            MemberNames.of(client.history(), node),
+                                            new Condition(target.group(), code, message))));
+                        }
+                    });
             // Under PBFT, one voter alone must not make the group appear unhealthy. Learners never do.
             int enough = Protocols.named(connection.present().protocol())
                     .replies()

@@ -143,6 +143,32 @@ class JoinTest {
     }
 
     @Test
+    void snapshotsOfAllMembersFreeTheLogOfAReadReplicaOrNameIt() throws Exception {
+        join(token(""), cluster.home(2)).exits(0);
+        cluster.json("counter add x").exits(0);
+        Ran without = cluster.json("snapshot save --all").exits(0);
+        assertThat(without.object()).containsEntry("node", 1L);
+        assertThat(without.err()).contains("node 2, a read replica");
+
+        cluster.start(2);
+        cluster.json("counter get x --from 2").exits(0);
+        cluster.json("counter add erased").exits(0);
+        cluster.json("counter delete erased").exits(0);
+        for (String counter : List.of("first", "second")) {
+            cluster.json("counter add " + counter).exits(0);
+            assertThat(cluster.json("snapshot save --all").exits(0).objects())
+                    .extracting(row -> row.get("node"))
+                    .containsExactly(1L, 2L);
+        }
+        cluster.stop(2);
+        assertThat(Ran.json("inspect", "log", cluster.home(2).toString())
+                        .exits(0)
+                        .out())
+                .contains("second")
+                .doesNotContain("erased");
+    }
+
+    @Test
     void anExpiredTokenIsRefusedAndAnotherOneTakesItsPlace() {
         String expired = token(" --ttl 1s");
         eventually("the cluster has changed", () -> Instant.now()

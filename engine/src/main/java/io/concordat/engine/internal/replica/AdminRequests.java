@@ -1,9 +1,7 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.change.internal.Dismissal;
-import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.context.ClientFrames;
-import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
@@ -40,13 +38,9 @@ final class AdminRequests {
         replica.step(new Event.AdminRequested(last, request));
     }
 
-    /** For this member's own needs. A voter's protocol chooses the index; a learner has no protocol to ask. */
-    void requestSnapshot(ReplicaContext context, Applier applier) {
-        if (context.votes()) {
-            request(new AdminRequest.TakeSnapshot(), outcome -> {});
-        } else {
-            applier.takeSnapshot();
-        }
+    /** For the needs of a member, which wants no answer. The protocol chooses the index. */
+    void requestSnapshot() {
+        request(new AdminRequest.TakeSnapshot(), outcome -> {});
     }
 
     /** To {@code node}, 0 for any other. {@code then} runs once another leads or the transfer failed. Any thread. */

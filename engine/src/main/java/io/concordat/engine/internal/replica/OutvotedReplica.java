@@ -251,7 +251,7 @@ final class OutvotedReplica {
         if (repair.markedIndex() < cleanFrom
                 && applier.applied() >= cleanFrom
                 && context.parts().repairPauses.snapshots.take(context.now())) {
-            admin.requestSnapshot(context, applier);
+            admin.requestSnapshot();
         }
     }
 }

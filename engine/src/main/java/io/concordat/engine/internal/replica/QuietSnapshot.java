@@ -61,7 +61,7 @@ final class QuietSnapshot {
             applier.takeSnapshotAtNextStride();
         } else if (quietSeconds == requestAt) {
             requestAt = Long.MAX_VALUE;
-            admin.requestSnapshot(context, applier);
+            admin.requestSnapshot();
         }
     }
 

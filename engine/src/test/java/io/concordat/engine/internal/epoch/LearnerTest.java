@@ -11,6 +11,8 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.error.ErrorCode;
+import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.HardState;
@@ -87,6 +89,17 @@ class LearnerTest {
         assertThat(effects.list()).noneMatch(Effect.Send.class::isInstance);
         learner.step(17_000_000_000L, new Event.Tick(), effects);
         assertThat(effects.list()).anyMatch(effect -> effect instanceof Effect.Send send && send.to() == 2);
+    }
+
+    @Test
+    void aRequestedSnapshotThatCannotBeWrittenIsRefusedWithItsReason() {
+        learner.step(0, new Event.AdminRequested(7, new AdminRequest.TakeSnapshot()), effects);
+        assertThat(effects.list()).contains(new Effect.TakeSnapshot()).noneMatch(Effect.AdminDone.class::isInstance);
+
+        learner.step(0, new Event.SnapshotRefused("full"), effects);
+        assertThat(effects.list())
+                .contains(
+                        new Effect.AdminDone(7, new AdminRequest.Outcome.Refused(ErrorCode.SNAPSHOT_REFUSED, "full")));
     }
 
     /** Accepts one certificate, for any entry. */
