@@ -4,6 +4,7 @@ import static io.concordat.simulation.ScriptedChanges.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
+import io.concordat.client.Administration;
 import io.concordat.runtime.internal.Overlap;
 import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import io.concordat.simulation.internal.clients.SimulatedClient;
@@ -100,6 +101,25 @@ class ReadReplicaTest {
         assertThat(read()).as("it is not ready by now").isLessThan(100);
         replica.crash();
         assertThat(read()).isLessThan(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aReplicaTakesRequestedSnapshotsAndRestartsFromThem(String protocol) {
+        start(ScriptedChanges.plan(protocol));
+        Administration operator = Administration.through(client.client());
+        for (int i = 0; i < 2; i++) {
+            write();
+            long written = script.cluster.invariants.feed.newestChange();
+            assertThat(script.await(operator.saveSnapshot(replica.number, written, Duration.ofSeconds(5))))
+                    .isGreaterThanOrEqualTo(written);
+        }
+
+        replica.crash();
+        replica.start();
+        long before = answers();
+        script.run.clients.forEach(each -> each.rest(false));
+        script.until("the learner answers again", () -> answers() > before);
     }
 
     private void followsAnIdleGroup() {
