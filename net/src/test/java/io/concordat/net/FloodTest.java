@@ -264,6 +264,7 @@ class FloodTest {
                 0,
                 false,
                 false,
+                false,
                 Bytes.EMPTY);
     }
 

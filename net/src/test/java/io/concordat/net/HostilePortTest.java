@@ -73,6 +73,7 @@ class HostilePortTest {
                     0,
                     false,
                     false,
+                    false,
                     Bytes.EMPTY);
             try (Socket socket = open(transport.clientAddress())) {
                 socket.getOutputStream().write(wire(hello.toFrame()));
@@ -299,6 +300,7 @@ class HostilePortTest {
                 new TreeMap<>(),
                 cluster.client.publicKey(),
                 0,
+                false,
                 false,
                 false,
                 Bytes.EMPTY);

@@ -222,6 +222,7 @@ class IdentityTest {
                 0,
                 false,
                 false,
+                false,
                 Bytes.EMPTY);
     }
 
@@ -240,6 +241,7 @@ class IdentityTest {
                 agreed,
                 hello.key(),
                 0,
+                false,
                 false,
                 false,
                 Bytes.EMPTY);

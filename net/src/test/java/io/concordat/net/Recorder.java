@@ -36,7 +36,11 @@ public final class Recorder implements PeerReceiver, ClientReceiver, ClientDiale
     }
 
     public Report next() throws InterruptedException {
-        Report report = reports.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return next(TIMEOUT_SECONDS);
+    }
+
+    Report next(long seconds) throws InterruptedException {
+        Report report = reports.poll(seconds, TimeUnit.SECONDS);
         return report == null ? new Report("nothing in time", "") : report;
     }
 

@@ -129,6 +129,12 @@ public final class TestCluster implements AutoCloseable {
         return List.of(first, second);
     }
 
+    TcpProxy proxy(InetSocketAddress target) throws IOException {
+        TcpProxy proxy = new TcpProxy(target);
+        open.add(proxy);
+        return proxy;
+    }
+
     NettyDialer dialer(Ed25519Key key, boolean asAdmin) {
         NettyDialer dialer = new NettyDialer(new NettyDialer.Config(
                 CLUSTER, new TreeMap<>(), asAdmin, clientAddresses, security(key), Limits.DEFAULTS, 1));

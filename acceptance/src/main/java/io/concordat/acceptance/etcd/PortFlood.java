@@ -125,6 +125,7 @@ public final class PortFlood {
                 0,
                 true,
                 false,
+                false,
                 Bytes.EMPTY);
         List<Channel> channels = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -120,6 +120,7 @@ public record Endpoint(
                 enrolment.epoch(),
                 enrolment.history() != null,
                 self != 0,
+                true,
                 Bytes.EMPTY);
     }
 

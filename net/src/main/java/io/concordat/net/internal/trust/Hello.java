@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param epoch the newest one of the sender
  * @param followsEpochs false for an old release
  * @param readsLinks whether the sender wants to hear to which nodes the receiver is connected; false before release 0.4
+ * @param pulses whether the sender exchanges the pulses of {@code Liveness}; false before release 0.10
  * @param address the IP address at which a node that dials listens; empty if it has not said so
  */
 public record Hello(
@@ -50,11 +51,13 @@ public record Hello(
         long epoch,
         boolean followsEpochs,
         boolean readsLinks,
+        boolean pulses,
         Bytes address) {
     static final int MIN_VERSION = 1;
     static final int MAX_VERSION = 1;
     private static final int FOLLOWS_EPOCHS = 1;
     private static final int READS_LINKS = 2;
+    private static final int PULSES = 4;
     private static final int MAX_KEYS = 128;
     private static final Pattern KEY = Pattern.compile("[a-z0-9.-]{1,64}");
     private static final Pattern VALUE = Pattern.compile("[ -~]{0,64}");
@@ -81,7 +84,8 @@ public record Hello(
                 .putAllConfiguration(configuration)
                 .setKey(Protobuf.string(key))
                 .setEpoch(epoch)
-                .setAbilities((followsEpochs ? FOLLOWS_EPOCHS : 0) | (readsLinks ? READS_LINKS : 0))
+                .setAbilities(
+                        (followsEpochs ? FOLLOWS_EPOCHS : 0) | (readsLinks ? READS_LINKS : 0) | (pulses ? PULSES : 0))
                 .setAddress(Protobuf.string(address)));
         return Frame.of(Frame.Kind.HELLO, 0, header, Bytes.EMPTY);
     }
@@ -113,6 +117,7 @@ public record Hello(
                 wire.getEpoch(),
                 (wire.getAbilities() & FOLLOWS_EPOCHS) != 0,
                 (wire.getAbilities() & READS_LINKS) != 0,
+                (wire.getAbilities() & PULSES) != 0,
                 Protobuf.bytes(wire.getAddress()));
     }
 
@@ -144,6 +149,7 @@ public record Hello(
                 newest,
                 followsEpochs,
                 readsLinks,
+                pulses,
                 listening);
     }
 

@@ -95,6 +95,7 @@ class PeerLinkTest {
                 0,
                 false,
                 false,
+                false,
                 Bytes.EMPTY);
         return probe.dial(cluster.peerAddress(2), null, hello);
     }

@@ -45,6 +45,7 @@ class HelloTest {
             9,
             true,
             true,
+            true,
             Bytes.fromHex("0a000001"));
 
     @Test
