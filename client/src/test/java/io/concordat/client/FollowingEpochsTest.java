@@ -245,7 +245,7 @@ class FollowingEpochsTest {
         nodes.run(Duration.ofSeconds(2));
 
         assertRefused(outcome, "NO_QUORUM");
-        assertThat(outcome.join().toString()).contains("copy the file epochs");
+        assertThat(outcome.join().toString()).contains("copy the file epochs", "restart the client");
     }
 
     @Test

@@ -224,7 +224,7 @@ public final class ConnectionErrors {
         return known != null && allFailed() && !busy()
                 ? message + "; if all these members have been replaced, copy the file epochs of a present one to the"
                         + " directory of cluster.toml; if they run at other addresses, list those in"
-                        + " addresses.toml there"
+                        + " addresses.toml there; in both cases, restart the client"
                 : message;
     }
 
