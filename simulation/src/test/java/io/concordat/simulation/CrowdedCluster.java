@@ -58,6 +58,8 @@ final class CrowdedCluster {
     /** When a timer of the group last ran on any member. */
     final long[] expiredAt;
     /** How long each task of a loop takes, by its name. */
+    private final Map<String, Long> stalledUntil = new TreeMap<>();
+
     private final Map<String, Long> machineNanos = new TreeMap<>();
 
     private final Hosting hosting;
@@ -139,6 +141,12 @@ final class CrowdedCluster {
 
     void slowMachine(int group, long millis) {
         machineNanos.put("apply-" + Configurations.name(group), millis * MILLI);
+    }
+
+    /** As during one long command, the machines of the group begin no task for this time. */
+    void stallMachine(int group, long millis) {
+        String loop = "apply-" + Configurations.name(group);
+        stalledUntil.put(loop, world.time.now() + millis * MILLI);
     }
 
     void slowImport(int group, long millis) {
@@ -366,7 +374,10 @@ final class CrowdedCluster {
                 @Override
                 public void execute(Runnable task) {
                     Long nanos = machineNanos.get(name);
-                    if (nanos == null) {
+                    long stall = stalledUntil.getOrDefault(name, -1L) - world.time.now();
+                    if (stall >= 0) {
+                        world.time.after(stall, process, Activity.LOOP, () -> loop.execute(task));
+                    } else if (nanos == null) {
                         loop.execute(task);
                     } else {
                         world.time.after(nanos, process, Activity.LOOP, () -> loop.execute(task));

@@ -203,6 +203,25 @@ class LargeTransfersTest {
             cluster.pass(300);
         }
 
-        assertThat(outcomes(commands)).containsOnlyKeys("Reply", "BUSY");
+        Map<String, Long> outcomes = outcomes(commands);
+        assertThat(outcomes.keySet()).contains("Reply", "BUSY").isSubsetOf("Reply", "BUSY", "Unknown");
+        // A client needs several slow answers to tell an overload from a stall, and sends commands meanwhile.
+        assertThat(outcomes.getOrDefault("Unknown", 0L)).isLessThanOrEqualTo(commands.size() / 100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void oneSlowCommandGetsNoOtherCommandRefused(String protocol) {
+        start(protocol);
+        List<CompletableFuture<Outcome>> commands = new ArrayList<>();
+        for (int i = 0; i < 140; i++) {
+            if (i == 40) {
+                cluster.stallMachine(1, 6_000);
+            }
+            commands.add(session.submit(ZEROS.slice(0, 20_000), TIMEOUT));
+            cluster.pass(50);
+        }
+
+        assertThat(outcomes(commands)).containsOnlyKeys("Reply");
     }
 }
