@@ -56,7 +56,7 @@ public final class Pages extends TypedStateMachine<Pages.Request, Pages.Reply> {
 
         record Permitted(List<String> writers) implements Reply {}
 
-        record Refused(String reason) implements Reply {}
+        record Declined(String reason) implements Reply {}
     }
 
     /** What is stored of a page beside its versions; the first writer is its owner. */
@@ -81,10 +81,10 @@ public final class Pages extends TypedStateMachine<Pages.Request, Pages.Reply> {
         if (request instanceof Request.Write write) {
             Page page = pages.getOrDefault(write.page(), new Page(0, List.of(write.author())));
             if (!page.writers().contains(write.author())) {
-                return new Reply.Refused(write.author() + " may not write " + write.page());
+                return new Reply.Declined(write.author() + " may not write " + write.page());
             }
             if (page.newest() != write.after()) {
-                return new Reply.Refused("the newest version is " + page.newest() + ", not " + write.after());
+                return new Reply.Declined("the newest version is " + page.newest() + ", not " + write.after());
             }
             return store(write.page(), page, write.author(), write.text());
         }
@@ -92,17 +92,17 @@ public final class Pages extends TypedStateMachine<Pages.Request, Pages.Reply> {
             Page page = pages.get(rollback.page());
             Reply.Version old = versions.get(key(rollback.page(), rollback.version()));
             if (page == null || old == null) {
-                return new Reply.Refused("there is no version " + rollback.version() + " of " + rollback.page());
+                return new Reply.Declined("there is no version " + rollback.version() + " of " + rollback.page());
             }
             if (!page.writers().contains(rollback.author())) {
-                return new Reply.Refused(rollback.author() + " may not write " + rollback.page());
+                return new Reply.Declined(rollback.author() + " may not write " + rollback.page());
             }
             return store(rollback.page(), page, rollback.author(), old.text());
         }
         if (request instanceof Request.Permit permit) {
             Page page = pages.get(permit.page());
             if (page == null || !page.writers().get(0).equals(permit.owner())) {
-                return new Reply.Refused(permit.owner() + " does not own " + permit.page());
+                return new Reply.Declined(permit.owner() + " does not own " + permit.page());
             }
             // Sorted, because the order of a hash set differs between replicas.
             TreeSet<String> others = new TreeSet<>(page.writers());
@@ -117,7 +117,7 @@ public final class Pages extends TypedStateMachine<Pages.Request, Pages.Reply> {
             pages.put(permit.page(), new Page(page.newest(), writers));
             return new Reply.Permitted(writers);
         }
-        return new Reply.Refused("send reads as queries");
+        return new Reply.Declined("send reads as queries");
     }
 
     private Reply store(String name, Page page, String author, String text) {
@@ -135,12 +135,12 @@ public final class Pages extends TypedStateMachine<Pages.Request, Pages.Reply> {
                     query.index(), page.map(found -> versions.get(key(reload.page(), found.newest()))));
         }
         if (!(request instanceof Request.Read read)) {
-            return new Reply.Refused("send changes as commands");
+            return new Reply.Declined("send changes as commands");
         }
         Page page = pages.get(read.page());
         long number = read.version() == 0 && page != null ? page.newest() : read.version();
         Reply.Version version = versions.get(key(read.page(), number));
-        return version == null ? new Reply.Refused("there is no such version of " + read.page()) : version;
+        return version == null ? new Reply.Declined("there is no such version of " + read.page()) : version;
     }
 
     private static String key(String page, long version) {

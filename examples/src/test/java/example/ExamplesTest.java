@@ -145,7 +145,7 @@ class ExamplesTest {
                 .doesNotContain("id=t3");
         assertThat(printedBy(Pages.class))
                 .contains(
-                        "Refused[reason=ben may not write news]",
+                        "Declined[reason=ben may not write news]",
                         "read back: Version[number=3, author=ann, text=Rain tomorrow]",
                         "live at member 3: Version[number=3, author=ann, text=Rain tomorrow]");
         assertThat(printedBy(Shards.class)).containsPattern("events counted: 4000\\R");
