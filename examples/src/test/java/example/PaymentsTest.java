@@ -85,6 +85,7 @@ class PaymentsTest {
     }
 
     @Test
+    @Tag("smoke")
     void aShopCannotDiscardNoticesAndARestoreRepeatsNoNumber(@TempDir Path home) throws Exception {
         Path old = home.resolve("old");
         Path backup = home.resolve("backup");

@@ -78,16 +78,16 @@ class StoredPartsTest {
     @Test
     void pagesAndMessagesKeepTheirLimits() throws Exception {
         DirectCalls calls = new DirectCalls();
-        for (int i = 1; i <= 303; i++) {
-            calls.submit(new Place("id" + i, i <= 300 ? 1 : i <= 302 ? 16 << 10 : 256 << 10));
+        for (int i = 1; i <= 1_303; i++) {
+            calls.submit(new Place("id" + i, i <= 1_300 ? 1 : i <= 1_302 ? 128 << 10 : 256 << 10));
         }
-        assertThat(calls.machine.unsent()).hasSize(256).containsKeys(1L, 256L);
-        calls.submit(new Sent(299));
-        assertThat(calls.machine.unsent()).containsOnlyKeys(300L, 301L);
-        calls.submit(new Sent(300));
-        assertThat(calls.machine.unsent()).containsOnlyKeys(301L, 302L);
-        calls.submit(new Sent(302));
-        assertThat(calls.machine.unsent()).containsOnlyKeys(303L);
+        assertThat(calls.machine.unsent()).hasSize(1_024).containsKeys(1L, 1_024L);
+        calls.submit(new Sent(1_299));
+        assertThat(calls.machine.unsent()).containsOnlyKeys(1_300L, 1_301L);
+        calls.submit(new Sent(1_300));
+        assertThat(calls.machine.unsent()).containsOnlyKeys(1_301L, 1_302L);
+        calls.submit(new Sent(1_302));
+        assertThat(calls.machine.unsent()).containsOnlyKeys(1_303L);
         assertThatThrownBy(() -> calls.submit(new Place("large", (256 << 10) + 1)))
                 .hasMessageContaining("at most 262144 bytes");
     }

@@ -79,12 +79,22 @@ record ShownEntry(String map, Bytes key, Bytes value, Layout layout) {
 
     /** Maps and timers begin with a length and a name. Timers set the highest bit of the length. */
     private static ShownEntry ofUser(String scope, Bytes key, Bytes value) {
-        int length = key.isEmpty() ? 0 : key.get(0) & 0x7f;
-        String name = length == 0 || length >= key.length() ? null : ShownBytes.text(key.slice(1, length));
+        // Request ids and outboxes put the byte 128 and a letter before the length.
+        boolean ofPart = key.length() > 2 && key.get(0) == (byte) 128;
+        int nameAt = ofPart ? 3 : 1;
+        int length = key.isEmpty() ? 0 : key.get(nameAt - 1) & 0x7f;
+        String name = length == 0 || nameAt + length > key.length() ? null : ShownBytes.text(key.slice(nameAt, length));
         if (name == null || (length >= ' ' && !LONG_NAME.matcher(name).matches())) {
             return new ShownEntry(scope + NO_MAP, key, value, PLAIN);
         }
-        Bytes rest = ShownBytes.after(key, 1 + length);
+        Bytes rest = ShownBytes.after(key, nameAt + length);
+        if (ofPart) {
+            return switch (key.get(1)) {
+                case 'm' -> new ShownEntry(scope + name + "/outbox", rest, value, PLAIN);
+                case 'r', 'q', 'n' -> new ShownEntry(scope + name + "/internal", rest, value, OPAQUE);
+                default -> new ShownEntry(scope + NO_MAP, key, value, PLAIN);
+            };
+        }
         if (key.get(0) > 0) {
             return new ShownEntry(scope + name, rest, value, PLAIN);
         }

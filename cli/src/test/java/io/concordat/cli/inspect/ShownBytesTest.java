@@ -11,7 +11,10 @@ import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.node.Json;
 import io.concordat.records.RecordCodec;
 import io.concordat.services.Services;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -99,5 +102,15 @@ class ShownBytesTest {
 
     private static String shown(Bytes bytes) {
         return Json.of(ShownBytes.value(bytes));
+    }
+
+    @Test
+    void requestIdsAndOutboxesAreListedUnderTheirNames() throws IOException {
+        List<String> sample = Files.readAllLines(Path.of("../examples/src/test/resources/parts-0.10.txt"));
+        assertThat(sample.subList(1, sample.size()))
+                .map(line -> Bytes.fromHex(line.split(" ", 2)[0]))
+                .map(key -> ShownEntry.of(new ShownMessages(List.of()), key, Bytes.EMPTY)
+                        .map())
+                .containsOnly("ids", "ids/internal", "out/outbox", "out/internal");
     }
 }
