@@ -143,7 +143,7 @@ final class CrowdedCluster {
         machineNanos.put("apply-" + Configurations.name(group), millis * MILLI);
     }
 
-    /** As during one long command, the machines of the group begin no task for this time. */
+    /** As during one long command, the machines of a group with pooled loops begin no task for this time. */
     void stallMachine(int group, long millis) {
         String loop = "apply-" + Configurations.name(group);
         stalledUntil.put(loop, world.time.now() + millis * MILLI);

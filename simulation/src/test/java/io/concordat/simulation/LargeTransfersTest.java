@@ -54,14 +54,18 @@ class LargeTransfersTest {
     }
 
     private void start(String protocol) {
-        cluster = new CrowdedCluster(protocol, 2, Map.of(), new CrowdedCluster.Hosting() {
+        start(protocol, 1);
+    }
+
+    private void start(String protocol, int group) {
+        cluster = new CrowdedCluster(protocol, group + 1, Map.of(), new CrowdedCluster.Hosting() {
             @Override
             public StateMachine machine(int node, int group, StateMachine usual) {
                 return new Sizes();
             }
         });
         cluster.millisUntilReady();
-        client = cluster.client(1);
+        client = cluster.client(group);
         session = open(client);
     }
 
@@ -212,11 +216,14 @@ class LargeTransfersTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void oneSlowCommandGetsNoOtherCommandRefused(String protocol) {
-        start(protocol);
+        int pooledGroup = 5;
+        start(protocol, pooledGroup);
         List<CompletableFuture<Outcome>> commands = new ArrayList<>();
         for (int i = 0; i < 140; i++) {
             if (i == 40) {
-                cluster.stallMachine(1, 6_000);
+                cluster.stallMachine(pooledGroup, 6_000);
+            } else if (i == 110) {
+                assertThat(commands.get(40)).as("the stall lasts").isNotDone();
             }
             commands.add(session.submit(ZEROS.slice(0, 20_000), TIMEOUT));
             cluster.pass(50);
