@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,7 @@ final class FileExcerpts {
         long first = file.indexes().first();
         try {
             try (EntryCursor cursor = new EntryCursor(file)) {
-                for (LogEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
+                for (LogEntry entry = nextReadable(cursor); entry != null; entry = nextReadable(cursor)) {
                     if (!entry.batch().bundles().isEmpty() && entry.batch().wallMillis() < millis) {
                         first = entry.index() + 1;
                     }
@@ -57,6 +58,15 @@ final class FileExcerpts {
             return copy(file, new HistorySpan(first, file.indexes().last()), written, file.path());
         } catch (IOException | MalformedException e) {
             return failed(file, e);
+        }
+    }
+
+    /** A power cut may have cost the end of a file. The excerpt then has the same gap, and keeps the rest. */
+    private static @Nullable LogEntry nextReadable(EntryCursor cursor) throws IOException {
+        try {
+            return cursor.next();
+        } catch (MalformedException reportedByListings) {
+            return null;
         }
     }
 
@@ -77,7 +87,7 @@ final class FileExcerpts {
             cursor.skipTo(part.first());
             long from = cursor.offset();
             HistorySpan proposed = HistorySpan.EMPTY;
-            for (LogEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
+            for (LogEntry entry = nextReadable(cursor); entry != null; entry = nextReadable(cursor)) {
                 proposed = EntryFile.withTimeOf(entry, proposed);
             }
             new EntryFile(draft, file.context(), part, proposed, written).create(cursor.epoch());

@@ -215,6 +215,26 @@ class HistoryAppenderTest {
         assertThat(files()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFileWhoseEndAPowerCutHasLostKeepsItsOtherEntriesWhenItIsShortened(boolean byAge) throws Exception {
+        for (int index = 1; index <= 10; index++) {
+            now += HOUR;
+            write(0, index, index);
+        }
+        Files.write(files().get(0), Arrays.copyOf(Files.readAllBytes(files().get(0)), 75_000));
+        if (byAge) {
+            start(8 * MIB, 7 * HOUR);
+        } else {
+            deleteFromLog(0, 10, Long.MAX_VALUE);
+            start();
+        }
+        write(0, 10, 11);
+        GroupHistory kept = read(0);
+        assertThat(indexes(kept)).containsAll(range(3, 7)).startsWith(byAge ? 3L : 1L);
+        assertThat(kept.gaps(9)).containsExactly(new HistorySpan(8, 9));
+    }
+
     @Test
     void aSizeWithoutAUnitDeletesNothing() throws Exception {
         write(0, 1, 5);
