@@ -475,6 +475,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
+    @Tag("root")
     void behindLinksRootMovesAndHandsOverOnlyTheFilesOfTheMember() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to change owners");
         int service = 54_321;

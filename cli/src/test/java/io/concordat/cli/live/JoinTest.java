@@ -223,6 +223,7 @@ class JoinTest {
     }
 
     @Test
+    @Tag("root")
     void rootJoinsForTheOwnerOfADirectoryWithEmptyVolumes() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to change owners");
         Path directory = home.resolve("service");
