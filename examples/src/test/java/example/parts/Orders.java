@@ -63,7 +63,11 @@ class Orders extends TypedStateMachine<Orders.Request, Orders.Reply> {
     }
 
     Orders(String version, Duration retention) {
-        super(CODEC);
+        this(version, retention, CODEC.requests());
+    }
+
+    Orders(String version, Duration retention, Codec<Request> requests) {
+        super(new Codec.Pair<>(requests, CODEC.replies()));
         this.version = version;
         this.retention = retention;
     }
