@@ -214,6 +214,28 @@ class PatchedSnapshotsTest {
     }
 
     @Test
+    void editedRecordsOfAnySizeAreFoundBehindALongNewValue() throws Exception {
+        Bytes base = bytes(100_000);
+        Bytes added = bytes(20_000);
+        for (int size : new int[] {96, 97, 128, 129, 172, 258, 1_032}) {
+            byte[] edited = base.toArray();
+            for (int at = 0; at < edited.length; at += size) {
+                edited[at]++;
+            }
+            for (int shorter = 0; shorter < 40; shorter++) {
+                Bytes target = Bytes.concat(added.slice(0, added.length() - shorter), Bytes.wrap(edited));
+
+                Bytes patch = Objects.requireNonNull(Patch.between(base, target, 1 << 20));
+
+                assertThat(Patch.apply(patch, base)).isEqualTo(target);
+                assertThat(patch.length())
+                        .as("records of %d bytes", size)
+                        .isLessThan(added.length() + base.length() / 2);
+            }
+        }
+    }
+
+    @Test
     void theNextSnapshotRepairsTheDamagedFileOfAnUnchangedChunk() throws Exception {
         SnapshotStore store = SnapshotStore.open(folder);
         MerkleState state = States.of(8, 10_000, 200);
