@@ -2,16 +2,22 @@ package io.concordat.benchmark.ledger;
 
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
+import io.concordat.api.Expiry;
+import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Node;
 import io.concordat.api.Query;
 import io.concordat.api.StateMap;
+import io.concordat.api.StateTimers;
 import io.concordat.api.TypedGroup;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.benchmark.load.Shop;
 import io.concordat.benchmark.load.ShopLoad;
 import io.concordat.records.RecordCodec;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +28,11 @@ public final class ConcordatShop extends TypedStateMachine<Shop.Request, Long> i
 
     private StateMap<Order> orders;
     private StateMap<Document> documents;
+    private StateMap<Long> counters;
+    private StateMap<UUID> queue;
+    private StateMap<UUID> byCustomer;
+    private StateTimers timers;
+    private long nowNanos;
 
     private ConcordatShop() {
         super(CODEC);
@@ -40,10 +51,25 @@ public final class ConcordatShop extends TypedStateMachine<Shop.Request, Long> i
     public void open(KeyedState state) {
         orders = new StateMap<>(state, "orders", RecordCodec.of(Order.class));
         documents = new StateMap<>(state, "documents", RecordCodec.of(Document.class));
+        counters = new StateMap<>(state, "counters", RecordCodec.of(Long.class));
+        queue = new StateMap<>(state, "queue", RecordCodec.of(UUID.class));
+        byCustomer = new StateMap<>(state, "byCustomer", RecordCodec.of(UUID.class));
+        timers = new StateTimers(state, "timers");
+    }
+
+    @Override
+    public long nextDeadline() {
+        return timers.nextDeadline();
+    }
+
+    @Override
+    public void expire(Expiry due) {
+        timers.expire(due, id -> {});
     }
 
     @Override
     protected Long execute(Request request, Command context) {
+        nowNanos = context.clusterNanos();
         return serve(request);
     }
 
@@ -65,5 +91,30 @@ public final class ConcordatShop extends TypedStateMachine<Shop.Request, Long> i
     @Override
     public void put(Document document) {
         documents.put(document.id().toString(), document);
+    }
+
+    @Override
+    public void enqueue(Order order) {
+        long number = counters.getOrDefault("queued", 0L);
+        counters.put("queued", number + 1);
+        put(order);
+        queue.put(HexFormat.of().toHexDigits(number), order.id());
+        byCustomer.put(order.keyByCustomer(), order.id());
+        timers.set(order.id().toString(), nowNanos + PATIENCE_NANOS);
+    }
+
+    @Override
+    public @Nullable Order take() {
+        Map.Entry<String, UUID> oldest = queue.first(KeyRange.all());
+        if (oldest == null) {
+            return null;
+        }
+        String id = oldest.getValue().toString();
+        Order order = Objects.requireNonNull(orders.get(id));
+        orders.remove(id);
+        queue.remove(oldest.getKey());
+        byCustomer.remove(order.keyByCustomer());
+        timers.cancel(id);
+        return order;
     }
 }

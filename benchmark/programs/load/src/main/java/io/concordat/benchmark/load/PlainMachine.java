@@ -12,7 +12,7 @@ public interface PlainMachine {
     /** Later requests do not change the result, so another thread may write it. */
     Snapshot snapshot();
 
-    /** Nothing is ever removed, so a later snapshot replaces all records. */
+    /** Replaces the state with a later one. */
     void load(DataInput in) throws IOException;
 
     interface Snapshot {

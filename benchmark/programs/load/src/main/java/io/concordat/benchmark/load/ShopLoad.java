@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 
 /** The load of a program on the shop that it embeds. */
 public final class ShopLoad implements Workload {
-    /** The system property that says what the shop stores: ORDERS or DOCUMENTS. */
+    /** The system property that says what the shop stores: a constant of {@link ShopData}. */
     public static final String DATA = "benchmark.shop";
 
     private final ShopData data = ShopData.valueOf(System.getProperty(DATA));

@@ -12,6 +12,7 @@ enum Contender {
     UNSIGNED("Concordat, signatures=false", Family.CONCORDAT),
     UNSIGNED_SEGMENTS("Concordat, unsigned, segments", Family.CONCORDAT),
     PBFT("Concordat, PBFT", Family.CONCORDAT),
+    LONG_QUEUE("Concordat, 200,000 queued", Family.CONCORDAT),
     OLD("old release", Family.YARDSTICK),
     OLD_PBFT("old release, PBFT", Family.YARDSTICK),
     FLOOR("floor", Family.YARDSTICK),
@@ -39,7 +40,7 @@ enum Contender {
     /** How many consecutive ports it needs. Concordat gives each node ten. */
     int ports() {
         return switch (this) {
-            case DEFAULT, SEGMENTS, INSECURE, UNSIGNED, UNSIGNED_SEGMENTS, OLD -> 30;
+            case DEFAULT, SEGMENTS, INSECURE, UNSIGNED, UNSIGNED_SEGMENTS, LONG_QUEUE, OLD -> 30;
             case PBFT, OLD_PBFT -> 40;
             case FLOOR, JGROUPS, JGROUPS_TLS, RATIS, JRAFT, ETCD, ZOOKEEPER -> 10;
         };

@@ -98,7 +98,7 @@ final class Launch {
     private Process nodesAndClient() throws IOException, InterruptedException {
         String segments = "--set=log.store=segments";
         return switch (system) {
-            case DEFAULT -> concordat("program");
+            case DEFAULT, LONG_QUEUE -> concordat("program");
             case SEGMENTS -> concordat("program", segments);
             case INSECURE -> concordat("program", segments, "--insecure");
             case UNSIGNED -> concordat("program", "--set=signatures=false");
@@ -120,6 +120,7 @@ final class Launch {
         switch (system) {
             case DEFAULT -> raftLedgers("library");
             case UNSIGNED_SEGMENTS -> raftLedgers("library", "signatures=false", "log.store=segments");
+            case LONG_QUEUE -> raftLedgers("library", "limits.state-bytes=320MiB");
             case OLD -> raftLedgers("old-library");
             case PBFT -> pbftLedgers();
             case JGROUPS -> {
@@ -178,11 +179,12 @@ final class Launch {
         String main = prefix
                 + switch (suite) {
                     case GROUPS -> "Groups";
-                    case ORDERS, DOCUMENTS -> "Shop";
+                    case QUEUE, ORDERS, DOCUMENTS -> "Shop";
                     default -> "Ledger";
                 };
+        String data = system == Contender.LONG_QUEUE ? system.name() : suite.name();
         // No tuning, only a limit: by default, each of the many JVMs may take a quarter of the machine's memory.
-        List<String> options = List.of("-Xmx1g", "-D" + ShopLoad.DATA + "=" + suite);
+        List<String> options = List.of("-Xmx1g", "-D" + ShopLoad.DATA + "=" + data);
         ProcessBuilder builder = command(java(options, classPath, main), arguments);
         Process program = children.start(builder.redirectError(log("node-" + member)));
         nodes.add(program);

@@ -58,6 +58,7 @@ record Plan(
                         new Point(Operation.LOCAL_READ, Point.ALL_MEMBERS, 48),
                         new Point(Operation.ARRIVING_WRITE, Point.THE_LEADER, 300),
                         new Point(Operation.ARRIVING_READ, Point.THE_LEADER, 300));
+            case QUEUE -> List.of(new Point(Operation.WRITE, Point.THE_LEADER, 1_024));
             case ORDERS ->
                 List.of(
                         new Point(Operation.WRITE, Point.THE_LEADER, 1_024),
@@ -108,7 +109,7 @@ record Plan(
                     case REMOTE, EMBEDDED, LOCKS -> 200;
                     case GROUPS -> 500;
                     // The system of the previous turn may still be writing a snapshot.
-                    case ORDERS, DOCUMENTS -> 1_000;
+                    case QUEUE, ORDERS, DOCUMENTS -> 1_000;
                 };
         return Duration.ofMillis(millis + 4L * point.delays().roundTripMillis());
     }

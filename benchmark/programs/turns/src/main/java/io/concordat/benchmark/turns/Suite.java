@@ -6,6 +6,7 @@ import java.util.Locale;
 enum Suite {
     REMOTE("Synced commands of 256 bytes"),
     EMBEDDED("A ledger, embedded in the programs that use it"),
+    QUEUE("A queue of 20,000 orders with an index and timers, embedded in the programs that use it"),
     ORDERS("200,000 orders, embedded in the programs that change them"),
     DOCUMENTS("500 documents of 100 kB, embedded in the programs that replace them"),
     GROUPS("100 commands under way in programs that host 100 groups"),
