@@ -79,7 +79,7 @@ class StoredPartsTest {
     void pagesAndMessagesKeepTheirLimits() throws Exception {
         DirectCalls calls = new DirectCalls();
         for (int i = 1; i <= 1_303; i++) {
-            calls.submit(new Place("id" + i, i <= 1_300 ? 1 : i <= 1_302 ? 128 << 10 : 256 << 10));
+            calls.submit(new Place("id" + i, i <= 1_300 ? 1 : i <= 1_302 ? 64 << 10 : 128 << 10));
         }
         assertThat(calls.machine.unsent()).hasSize(1_024).containsKeys(1L, 1_024L);
         calls.submit(new Sent(1_299));
@@ -88,7 +88,7 @@ class StoredPartsTest {
         assertThat(calls.machine.unsent()).containsOnlyKeys(1_301L, 1_302L);
         calls.submit(new Sent(1_302));
         assertThat(calls.machine.unsent()).containsOnlyKeys(1_303L);
-        assertThatThrownBy(() -> calls.submit(new Place("large", (256 << 10) + 1)))
-                .hasMessageContaining("at most 262144 bytes");
+        assertThatThrownBy(() -> calls.submit(new Place("large", (128 << 10) + 1)))
+                .hasMessageContaining("at most 131072 bytes");
     }
 }
