@@ -131,7 +131,7 @@ class PartsInClusterTest {
                 IntStream.range(0, 8_000).mapToObj(i -> new Place("id" + i, 0)).toList();
         assertThatThrownBy(() -> group.submitAll(tooMany)).hasMessageContaining("STATE_FULL");
         assertThat(group.submit(tooMany.get(0)).get().count()).isEqualTo(1);
-        Place writesMuch = new Place("large", 200_000);
+        Place writesMuch = new Place("large", 130_000);
         assertThatThrownBy(group.submit(writesMuch)::join).hasMessageContaining("STATE_FULL");
 
         cluster.advanceTime(Orders.RETENTION);
