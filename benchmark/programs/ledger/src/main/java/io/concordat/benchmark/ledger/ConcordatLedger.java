@@ -7,7 +7,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.TypedGroup;
 import io.concordat.benchmark.load.EmbeddedLedger;
 import io.concordat.benchmark.load.LedgerLoad;
-import io.concordat.error.StartRefused;
+import io.concordat.benchmark.load.LoadProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +35,7 @@ public final class ConcordatLedger implements EmbeddedLedger {
     }
 
     /** Starts a member with a machine in each of these groups. */
-    static Node start(String[] arguments, List<String> groups, Supplier<StateMachine> machine) throws StartRefused {
+    static Node start(String[] arguments, List<String> groups, Supplier<StateMachine> machine) throws Exception {
         NodeBuilder member = Concordat.node(Path.of(arguments[0]));
         if (arguments.length > 1) {
             member = member.self(arguments[1]).peers(arguments[2]).secret(Path.of(arguments[3]));
@@ -47,7 +47,10 @@ public final class ConcordatLedger implements EmbeddedLedger {
         for (String group : groups) {
             member = member.host(group, machine);
         }
-        return member.start();
+        Node node = member.start();
+        // While other systems start too, forming the cluster may take longer than this call waits.
+        var unused = LoadProcess.patiently(() -> node.group(groups.get(0)), System.nanoTime());
+        return node;
     }
 
     @Override

@@ -97,7 +97,8 @@ public final class LoadProcess {
         return loop.latencies();
     }
 
-    static <T> T patiently(Callable<T> attempt, long began) throws Exception {
+    /** Repeats the attempt while it throws, for as long as a start may take. */
+    public static <T> T patiently(Callable<T> attempt, long began) throws Exception {
         while (true) {
             try {
                 return attempt.call();
