@@ -75,13 +75,17 @@ final class Retransmission {
     /** What was under way to {@code member} on its last connection is lost. */
     void connected(int member) {
         repeatsTo(member).allLost();
+        // A first copy that still waits for the disk will use the new connection.
+        if (!core.writes.isSynced(ofViewAfterWrite)) {
+            repeatsTo(member).replaced(Subject.VIEW);
+        }
     }
 
     private void aboutViews(int to, Beat beat) {
         long number = core.view.number();
         boolean behind = beat.term() < number || (beat.term() == number && !beat.active());
         Signed last = newestOfView();
-        // A first copy that still waits for the disk will use a new connection too.
+        // The wait for a repeat begins when the first copy has left.
         if (behind && last != null && core.writes.isSynced(ofViewAfterWrite)) {
             Subject subject = last.statement().signer() == core.self ? Subject.VIEW : Subject.RELAYED_VIEW;
             if (repeats(to, subject, last.kind())) {

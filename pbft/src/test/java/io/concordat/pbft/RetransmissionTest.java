@@ -155,6 +155,25 @@ class RetransmissionTest {
     }
 
     @Test
+    void aNewViewThatWaitedForTheDiskIsNotLostEvenIfTheFirstBeatComesLater() {
+        group.pass(600);
+        group.lose(flight -> flight.from() == 4 || flight.to() == 4);
+        group.member(2).diskBlocked = true;
+        group.deliver(new TestGroup.Flight(4, 3, TestSignatures.complaints(0, 3, 4)));
+        group.pass(100);
+        group.member(2).step(new Event.PeerConnected(4, 1, 1));
+        group.member(2).diskBlocked = false;
+        group.pass(100);
+
+        group.lose(flight -> flight.to() == 4);
+        group.pass(600);
+
+        assertThat(group.sent)
+                .filteredOn(flight -> flight.to() == 4 && flight.message() instanceof NewView)
+                .hasSize(1);
+    }
+
+    @Test
     void repeatsDoNotPileUpBehindAStalledDisk() {
         group.pass(600);
         group.member(2).diskBlocked = true;
