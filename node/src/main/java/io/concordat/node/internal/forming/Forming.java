@@ -170,8 +170,8 @@ public final class Forming implements AutoCloseable {
         String options = "--name " + self.name() + " --host " + self.address();
         String admission = plan.staysLearner()
                 ? "`concordat member add " + options + "`"
-                : "`concordat member replace " + self.name()
-                        + "`, or as a further member with `concordat member add --promote " + options + "`";
+                : "`concordat member replace " + self.name() + "` if `concordat member ls` lists that name,"
+                        + " and otherwise with `concordat member add --promote " + options + "`";
         return reasons + ". An administrator admits this node with " + admission + ". Then run `concordat join TOKEN "
                 + directory.home() + "` here";
     }
