@@ -8,8 +8,8 @@ import java.util.Set;
 /**
  * When one member gets again what its beats show as missing. A missing message is usually still queued, not lost, and
  * each copy makes that queue longer. So a repeat needs a gap that has lasted, or a new connection. Each further repeat
- * waits twice as long, up to 2 T. A wait begins when the last copy can have left, which is after the own disk has
- * synced what was written before it.
+ * waits longer, up to a limit. A wait begins when the last copy can have left, which is after the own disk has synced
+ * what was written before it.
  */
 final class Repeats {
     private final long requestNanos;
@@ -17,19 +17,24 @@ final class Repeats {
     private final OwnWrites writes;
     private final Set<Subject> lost = EnumSet.noneOf(Subject.class);
 
-    /** What can be missing, and the first wait for it in eighths of T. Long messages wait longer. */
+    /** What can be missing, and the waits for it in eighths of T. The last wait recurs. Long messages wait longer. */
+    @SuppressWarnings("ImmutableEnumChecker") // the array is private and never written
     enum Subject {
-        VOTES(1),
-        CHECKPOINTS(1),
-        PROPOSALS(4),
-        /** The sender's own VIEW-CHANGE or NEW-VIEW. */
-        VIEW(4),
+        VOTES(1, 2, 4, 8, 16),
+        CHECKPOINTS(1, 2, 4, 8, 16),
+        PROPOSALS(4, 8, 16),
+        VIEW_CHANGE(4, 8, 16),
+        /**
+         * The sender's own. Two repeats fit into the patience of a new view. After them, each backup that has it relays
+         * it, so a member that still lacks it is probably busy with the earlier copies.
+         */
+        NEW_VIEW(4, 8, 32),
         /** The NEW-VIEW of another member, which has not delivered it. */
         RELAYED_VIEW(16);
 
-        private final int eighths;
+        private final int[] eighths;
 
-        Subject(int eighths) {
+        Subject(int... eighths) {
             this.eighths = eighths;
         }
 
@@ -39,7 +44,7 @@ final class Repeats {
         }
     }
 
-    private record Gap(long view, long index, long since, long pause, long afterWrite) {}
+    private record Gap(long view, long index, long since, int step, long afterWrite) {}
 
     Repeats(long requestNanos, OwnWrites writes) {
         this.writes = writes;
@@ -51,9 +56,10 @@ final class Repeats {
         lost.addAll(EnumSet.allOf(Subject.class));
     }
 
-    /** A newer message has replaced the one that was lost, and leaves on the present connection. */
-    void replaced(Subject subject) {
-        lost.remove(subject);
+    /** The newest VIEW-CHANGE or NEW-VIEW leaves on the present connection, and replaces those that were lost. */
+    void viewReplaced() {
+        lost.remove(Subject.VIEW_CHANGE);
+        lost.remove(Subject.NEW_VIEW);
     }
 
     /** A beat was answered. Later gaps concern messages that were sent over the new connection. */
@@ -63,25 +69,25 @@ final class Repeats {
 
     /** Whether to send {@code subject} now, which the member lacks at this view and index. If so, it counts as sent. */
     boolean take(Subject subject, long view, long index, long now) {
-        long first = requestNanos / 8 * subject.eighths;
         Gap gap = gaps.get(subject);
         if (gap != null && (gap.view() != view || gap.index() != index)) {
             gap = null;
         }
         // Even after a new connection: a copy that still waits for the disk will use that one.
         if (gap != null && !writes.isSynced(gap.afterWrite())) {
-            gaps.put(subject, new Gap(view, index, now, gap.pause(), gap.afterWrite()));
+            gaps.put(subject, new Gap(view, index, now, gap.step(), gap.afterWrite()));
             return false;
         }
         if (gap == null || lost.contains(subject)) {
-            gaps.put(subject, new Gap(view, index, now, first, writes.last()));
+            gaps.put(subject, new Gap(view, index, now, 0, writes.last()));
             return lost.contains(subject) && subject != Subject.RELAYED_VIEW;
         }
 
-        if (now - gap.since() < gap.pause()) {
+        if (now - gap.since() < requestNanos / 8 * subject.eighths[gap.step()]) {
             return false;
         }
-        gaps.put(subject, new Gap(view, index, now, 2 * Math.min(requestNanos, gap.pause()), writes.last()));
+        int step = Math.min(gap.step() + 1, subject.eighths.length - 1);
+        gaps.put(subject, new Gap(view, index, now, step, writes.last()));
         return true;
     }
 }

@@ -64,7 +64,7 @@ final class Retransmission {
         if (newest != ofView) {
             ofView = newest;
             ofViewAfterWrite = core.writes.last();
-            repeats.values().forEach(member -> member.replaced(Subject.VIEW));
+            repeats.values().forEach(Repeats::viewReplaced);
         }
     }
 
@@ -77,7 +77,7 @@ final class Retransmission {
         repeatsTo(member).allLost();
         // A first copy that still waits for the disk will use the new connection.
         if (!core.writes.isSynced(ofViewAfterWrite)) {
-            repeatsTo(member).replaced(Subject.VIEW);
+            repeatsTo(member).viewReplaced();
         }
     }
 
@@ -87,8 +87,9 @@ final class Retransmission {
         Signed last = newestOfView();
         // The wait for a repeat begins when the first copy has left.
         if (behind && last != null && core.writes.isSynced(ofViewAfterWrite)) {
-            Subject subject = last.statement().signer() == core.self ? Subject.VIEW : Subject.RELAYED_VIEW;
-            if (repeats(to, subject, last.kind())) {
+            Subject own = core.view.active() ? Subject.NEW_VIEW : Subject.VIEW_CHANGE;
+            Subject subject = last.statement().signer() == core.self ? own : Subject.RELAYED_VIEW;
+            if (repeats(to, subject, 0)) {
                 core.out.sendAfterSync(to, last);
             }
         }

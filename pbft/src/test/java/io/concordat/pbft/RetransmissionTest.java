@@ -192,15 +192,19 @@ class RetransmissionTest {
 
     /** A cold member needs seconds for its hundreds of signatures. */
     @Test
-    void eachRepeatOfANewViewWaitsTwiceAsLong() {
+    void afterTwoRepeatsThePrimaryWaitsLongButDoesNotGiveUp() {
         group.pass(600);
         group.lose(flight -> flight.to() == 4 && flight.message() instanceof NewView);
         group.deliver(new TestGroup.Flight(4, 3, TestSignatures.complaints(0, 3, 4)));
-        group.pass(7_000);
+        group.pass(11_000);
         assertThat(group.sent)
                 .filteredOn(flight -> flight.from() == 2 && flight.to() == 4 && flight.message() instanceof NewView)
                 .filteredOn(flight -> flight.message().term() == 1)
                 .hasSize(3);
+
+        group.lose(flight -> flight.from() != 2 && flight.message() instanceof NewView);
+        group.pass(2_000);
+        assertThat(group.member(4).protocol.status().leader()).isEqualTo(2);
     }
 
     @Test
