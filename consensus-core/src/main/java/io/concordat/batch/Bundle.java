@@ -36,6 +36,7 @@ public final class Bundle {
     private final Bytes encoded;
     private final Fields fields;
     private @Nullable Hash digest;
+    private boolean foundIntact;
 
     /** The header's fields, in the order of their encoding. */
     private record Fields(
@@ -299,18 +300,20 @@ public final class Bundle {
 
     /** Whether the payload matches the digest in the header. The hash is computed at the first call. */
     public boolean payloadIntact() {
-        if (digest == null) {
+        if (!foundIntact) {
             if (!Hash.of(payload).bytes().equals(fields.payloadDigest)) {
                 return false;
             }
+            // This spares the replica's loop the hash of the header.
             digest = Hash.of(DOMAIN, header);
+            foundIntact = true;
         }
         return true;
     }
 
     /**
-     * The digest of header and payload, without the signature. For received bundles, check {@link #payloadIntact()}
-     * before.
+     * The digest of the header, without the signature. It covers the payload only if {@link #payloadIntact()} is true,
+     * so check that too for a received bundle.
      */
     public Hash digest() {
         Hash known = digest;

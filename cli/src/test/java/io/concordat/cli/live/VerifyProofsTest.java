@@ -2,14 +2,18 @@ package io.concordat.cli.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.batch.Batch;
+import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.Ran;
+import io.concordat.config.Limits;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
 import io.concordat.protocol.LogWrite.RecordKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,6 +96,30 @@ class VerifyProofsTest {
             put(store, with(found, payload));
         });
         isRefused("CERTIFICATE 3", "signature");
+    }
+
+    @Test
+    void aChangedCommandUnderItsSignedHeaderIsFound() throws Exception {
+        long[] index = {1};
+        change(store -> {
+            while (!endsWithCommands(batch(store, index[0]))) {
+                index[0]++;
+            }
+            byte[] changed = batch(store, index[0]).encoded().toArray();
+            changed[changed.length - 1] ^= 1;
+            put(store, with(get(store, RecordKind.BATCH, index[0]), changed));
+        });
+        isRefused("BATCH " + index[0], "a payload differs from its digest");
+    }
+
+    private static Batch batch(RocksDB store, long index) throws Exception {
+        Bytes own = get(store, RecordKind.BATCH, index).payload();
+        return Batch.decode(own.isEmpty() ? get(store, RecordKind.BODY, index).payload() : own, Limits.DEFAULTS);
+    }
+
+    private static boolean endsWithCommands(Batch batch) {
+        List<Bundle> bundles = batch.bundles();
+        return !bundles.isEmpty() && bundles.get(bundles.size() - 1).kind() == Bundle.Kind.COMMANDS;
     }
 
     @Test
