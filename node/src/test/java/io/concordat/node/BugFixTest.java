@@ -20,10 +20,13 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.error.StartRefused;
 import io.concordat.services.Services;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -175,7 +178,56 @@ class BugFixTest {
         assertThatThrownBy(() -> appendAroundAFixAfterAChange("0s")).hasMessageContaining("replay.accept");
     }
 
-    private static final class KeyedAppender implements StateMachine {
+    @Test
+    void aCommandThatWasAnsweredJustBeforeTheStopIsCheckedToo() {
+        StuckInSnapshot first = new StuckInSnapshot();
+        try (TestCluster cluster = TestCluster.raft(1)
+                .allowDifferingStates()
+                .set("snapshot.every-bytes", "64KiB")
+                .set("replay.save-timeout", "0s")
+                .host("text", () -> first)
+                .start()) {
+            cluster.group("text").submit(Bytes.wrap(new byte[64 << 10])).join().orThrow();
+            assertThat(first.stuck).succeedsWithin(Duration.ofSeconds(60));
+
+            assertThatThrownBy(() -> {
+                        cluster.deploy(1, "text", List.of(() -> new KeyedAppender("b")));
+                        cluster.group("text").submit(KeyedAppender.TEXT).join().orThrow();
+                    })
+                    .hasMessageContaining("replay.accept");
+        }
+    }
+
+    /** Holds the executing thread from the reply to its first command until the stop interrupts it. */
+    private static final class StuckInSnapshot extends KeyedAppender {
+        final CompletableFuture<Void> stuck = new CompletableFuture<>();
+        private boolean executed;
+
+        StuckInSnapshot() {
+            super("a");
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            executed = true;
+            return super.apply(command);
+        }
+
+        @Override
+        public Frozen freeze() {
+            if (executed) {
+                stuck.complete(null);
+                try {
+                    new CountDownLatch(1).await();
+                } catch (InterruptedException e) {
+                    throw new IllegalStateException("the node has stopped", e);
+                }
+            }
+            return null;
+        }
+    }
+
+    private static class KeyedAppender implements StateMachine {
         static final Bytes TEXT = Bytes.utf8("text");
         static final Bytes GROW = Bytes.utf8("grow");
 
