@@ -11,6 +11,8 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +32,11 @@ final class Classes {
     static Class<?> declared(Class<?> type) {
         Class<?> parent = type.getSuperclass();
         return parent != null && parent.isEnum() ? parent : type;
+    }
+
+    /** {@code type} is a class, with or without type arguments. */
+    static Class<?> raw(Type type) {
+        return (Class<?>) (type instanceof ParameterizedType generic ? generic.getRawType() : type);
     }
 
     static boolean hasComponent(Class<?> type, @Nullable String name) {

@@ -68,7 +68,7 @@ public final class WriteComparison {
     }
 
     private final Function<Bytes, String> commandText;
-    private final Decoder replies;
+    private final Function<Bytes, Decoder> repliesTo;
     private final Map<Call, Seen> first = new LinkedHashMap<>();
     private final Set<Integer> opened = new HashSet<>();
     private long keptBytes;
@@ -77,8 +77,8 @@ public final class WriteComparison {
     private @Nullable String difference;
     private @Nullable String differingReply;
 
-    public WriteComparison(Function<Bytes, String> commandText, Decoder replies) {
-        this.replies = replies;
+    public WriteComparison(Function<Bytes, String> commandText, Function<Bytes, Decoder> repliesTo) {
+        this.repliesTo = repliesTo;
         this.commandText = commandText;
     }
 
@@ -132,6 +132,7 @@ public final class WriteComparison {
                     now,
                     call.kind() + " " + call.at() + (command == null ? "" : ", " + commandText.apply(command)));
         } else if (differingReply == null && command != null && !Objects.equals(earlier.reply(), reply)) {
+            Decoder replies = repliesTo.apply(command);
             differingReply = "The reply to " + call.kind() + " " + call.at() + ", " + commandText.apply(command)
                     + ", is "
                     + Printable.value(earlier.reply(), reply, replies) + " on member " + earlier.member() + ", but "

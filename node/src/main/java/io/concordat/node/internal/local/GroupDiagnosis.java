@@ -11,6 +11,7 @@ import io.concordat.engine.internal.diagnosis.Printable;
 import io.concordat.engine.internal.diagnosis.RecordFormats;
 import io.concordat.engine.internal.diagnosis.WriteComparison;
 import io.concordat.node.TestCluster;
+import io.concordat.runtime.internal.RepliesByRequest;
 import io.concordat.runtime.internal.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +35,8 @@ public final class GroupDiagnosis {
     /** The watched machines get their time from here. */
     public final SkippedTime time = new SkippedTime();
 
-    private final WriteComparison writes = new WriteComparison(this::requestText, this::decodeReply);
+    private final WriteComparison writes =
+            new WriteComparison(this::requestText, command -> reply -> decodeReply(command, reply));
     private final Deque<FailedCall> failures = new ArrayDeque<>();
     private final RecordFormats formats = new RecordFormats();
     private final String name;
@@ -59,11 +61,11 @@ public final class GroupDiagnosis {
     }
 
     /** A typed machine puts a zero byte before its reply. */
-    private @Nullable Object decodeReply(Bytes reply) throws MalformedException {
+    private @Nullable Object decodeReply(Bytes command, Bytes reply) throws MalformedException {
         Codec.Pair<?, ?> known = codec;
         return known == null || reply.isEmpty() || reply.get(0) != 0
                 ? reply
-                : known.replies().decode(reply.slice(1, reply.length() - 1));
+                : RepliesByRequest.ofEncoded(known, command).decode(reply.slice(1, reply.length() - 1));
     }
 
     /** {@code beginsEmpty}: false for a member whose first state may come from the others. */

@@ -26,7 +26,7 @@ public final class MachineInvariants {
     MachineInvariants(Checks checks, Workload.Model model) {
         this.checks = checks;
         this.model = model;
-        this.writes = new WriteComparison(model::describeRequest, Decoder.NONE);
+        this.writes = new WriteComparison(model::describeRequest, command -> Decoder.NONE);
     }
 
     /** {@code continues}: even the first state of this node may be that of an earlier epoch. */
