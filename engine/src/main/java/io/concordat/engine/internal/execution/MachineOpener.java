@@ -6,6 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.store.StoreState;
+import io.concordat.runtime.internal.OpenOutboxes;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ final class MachineOpener {
     private final MerkleState state;
     private final @Nullable StoreState store;
     private SortedSet<Bytes> scopesInStore = new TreeSet<>();
+    private OpenOutboxes outboxes = new OpenOutboxes();
     private long writes;
     private boolean skipping;
     private long mostWrites;
@@ -94,11 +96,11 @@ final class MachineOpener {
         try {
             calls.writing("open", () -> {
                 KeyedState keyed = new GuardedState(state.scoped(SCOPE), this::takesWrite, calls, machine);
+                Runnable open = () -> outboxes = OpenOutboxes.madeBy(() -> machine.open(keyed));
                 if (store == null) {
-                    machine.open(keyed);
+                    open.run();
                 } else {
-                    scopesInStore = store.opening(
-                            stored -> new GuardedState(stored, () -> true, calls, machine), () -> machine.open(keyed));
+                    scopesInStore = store.opening(stored -> new GuardedState(stored, () -> true, calls, machine), open);
                 }
                 return true;
             });
@@ -113,6 +115,11 @@ final class MachineOpener {
         if (store != null) {
             LeftEntries.warn(calls, state.scoped(SCOPE), scopesInStore, index > 0 && StoreRecord.read(state) == null);
         }
+    }
+
+    /** The outboxes of the machine that was opened last. */
+    OpenOutboxes outboxes() {
+        return outboxes;
     }
 
     private boolean takesWrite() {

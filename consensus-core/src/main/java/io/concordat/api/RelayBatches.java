@@ -1,0 +1,54 @@
+package io.concordat.api;
+
+import io.concordat.runtime.internal.FailedAfterProgress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+
+/** Hands messages to a relay's receiver in batches, and acknowledges those it took. Confined to the relay's thread. */
+final class RelayBatches<M> {
+    private final int most;
+    private final OutboxRelay.BatchReceiver<M> receiver;
+    private final RelayAcknowledgements acknowledgements;
+    private final List<Message<M>> batch = new ArrayList<>();
+
+    private record Message<M>(long number, M value, int bytes) {}
+
+    RelayBatches(int most, OutboxRelay.BatchReceiver<M> receiver, RelayAcknowledgements acknowledgements) {
+        this.most = most;
+        this.receiver = receiver;
+        this.acknowledgements = acknowledgements;
+    }
+
+    void add(long number, M message, int bytes) throws InterruptedException, ExecutionException {
+        batch.add(new Message<>(number, message, bytes));
+        if (batch.size() == most) {
+            flush();
+        }
+    }
+
+    void flush() throws InterruptedException, ExecutionException {
+        if (batch.isEmpty()) {
+            return;
+        }
+        SortedMap<Long, M> messages = new TreeMap<>();
+        batch.forEach(each -> messages.put(each.number, each.value));
+        try {
+            receiver.send(messages);
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception e) {
+            String why =
+                    "the outbox's receiver has failed at message " + batch.get(0).number + ", so later messages wait";
+            throw acknowledgements.delivered() > 0 ? new FailedAfterProgress(why, e) : new ExecutionException(why, e);
+        }
+        // A receiver that was interrupted may have given up without an exception.
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        batch.forEach(each -> acknowledgements.add(each.number, each.bytes));
+        batch.clear();
+    }
+}

@@ -1,0 +1,123 @@
+package io.concordat.api;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.runtime.internal.OutboxPage;
+import io.concordat.runtime.internal.OutboxRead;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+
+/** Reads an outbox during one run of a relay's task, until an exception ends it. Confined to the task's thread. */
+final class RelayRun<Q, M> {
+    private static final int FIRST_PAGE_BYTES = 128 << 10;
+
+    /** A read waits behind all committed commands, so a page must be able to hold what they add. */
+    private static final int LARGEST_PAGE_BYTES = 8 << 20;
+
+    /** A confirmation is no change of the group, so the relay asks for it at this interval while messages wait. */
+    private static final long CONFIRMATION_MILLIS = 50;
+
+    private final Group group;
+    private final NewestChange newest;
+    private final RelayBatches<M> batches;
+    private final RelayAcknowledgements acknowledgements;
+    private final LongFunction<Q> sent;
+
+    RelayRun(
+            Group group,
+            NewestChange newest,
+            RelayBatches<M> batches,
+            RelayAcknowledgements acknowledgements,
+            LongFunction<Q> sent) {
+        this.group = group;
+        this.newest = newest;
+        this.batches = batches;
+        this.acknowledgements = acknowledgements;
+        this.sent = sent;
+    }
+
+    void readAhead(String outbox, CheckedCodec<M> codec)
+            throws InterruptedException, ExecutionException, MalformedException {
+        int pageBytes = FIRST_PAGE_BYTES;
+        while (true) {
+            long seen = newest.index();
+            acknowledgements.advance();
+            OutboxRead read =
+                    new OutboxRead(outbox, acknowledgements.delivered(), acknowledgements.executed(), pageBytes);
+            OutboxPage page = OutboxPage.decode(
+                    group.queryStale(read.encode(), position(seen)).get().orThrow());
+            if (page.holdsAcknowledged()) {
+                throw notRemoved(read.acknowledged());
+            }
+            deliver(new ByteReader(page.messages()), codec);
+            if (page.messages().length() >= pageBytes) {
+                pageBytes = Math.min(2 * pageBytes, LARGEST_PAGE_BYTES);
+            } else if (page.awaitsQuorum()) {
+                Thread.sleep(CONFIRMATION_MILLIS);
+            } else {
+                newest.awaitAfter(seen, acknowledgements.nanosUntilDue());
+            }
+        }
+    }
+
+    private void deliver(ByteReader page, CheckedCodec<M> codec)
+            throws InterruptedException, ExecutionException, MalformedException {
+        while (page.remaining() > 0) {
+            acknowledgements.advance();
+            long number = page.u64();
+            // A receiver that kept a slice would keep the whole page.
+            Bytes stored = page.sized(page.remaining()).compact();
+            M message;
+            try {
+                message = Objects.requireNonNull(codec.decodeStored(stored), "it returned null");
+            } catch (MalformedException | RuntimeException | AssertionError e) {
+                batches.flush();
+                throw new ExecutionException(
+                        codec + " cannot read message " + number + ", so later messages wait. All earlier ones were"
+                                + " delivered. Give the relay a codec that reads it, or submit " + sent.apply(number)
+                                + " to discard it",
+                        e);
+            }
+            batches.add(number, message, stored.length());
+        }
+        batches.flush();
+    }
+
+    /** The machine answers with its oldest messages, so each page must be removed before the next one is read. */
+    <R> void readByQuery(Codec.Pair<Q, R> codec, Q unsent, Function<R, Map<Long, M>> messages)
+            throws InterruptedException, ExecutionException {
+        TypedGroup<Q, R> typed = new TypedGroup<>(group, codec);
+        while (true) {
+            long seen = newest.index();
+            R reply = typed.queryStale(unsent, position(seen)).get();
+            SortedMap<Long, M> page = new TreeMap<>(messages.apply(reply));
+            if (page.isEmpty()) {
+                newest.awaitAfter(seen, Long.MAX_VALUE);
+            } else if (page.firstKey() <= acknowledgements.executed()) {
+                throw notRemoved(page.firstKey());
+            } else {
+                for (Map.Entry<Long, M> each : page.entrySet()) {
+                    batches.add(each.getKey(), each.getValue(), 0);
+                }
+                batches.flush();
+                acknowledgements.awaitAll();
+            }
+        }
+    }
+
+    /** Covers the change that woke the relay, and its executed acknowledgements. */
+    private long position(long seen) {
+        return Math.max(seen, group.position());
+    }
+
+    private IllegalStateException notRemoved(long number) {
+        return new IllegalStateException("message " + number + " is still in the outbox after "
+                + sent.apply(acknowledgements.executed()) + ": let the machine call StateOutbox.sent for that command");
+    }
+}

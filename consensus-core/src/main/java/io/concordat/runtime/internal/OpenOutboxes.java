@@ -1,0 +1,60 @@
+package io.concordat.runtime.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outboxes that one machine has made in {@code open}. Its member reads them for the relay and for the metrics.
+ * They register through the calling thread, because a program may wrap the state that it passes to an outbox.
+ */
+public final class OpenOutboxes {
+    private static final ThreadLocal<@Nullable OpenOutboxes> OPENING = new ThreadLocal<>();
+
+    /** Outboxes in different scopes may have the same name. */
+    private final SortedMap<String, List<OutboxView>> byName = new TreeMap<>();
+
+    public static OpenOutboxes madeBy(Runnable open) {
+        OpenOutboxes outer = OPENING.get();
+        OpenOutboxes made = new OpenOutboxes();
+        OPENING.set(made);
+        try {
+            open.run();
+            return made;
+        } finally {
+            OPENING.set(outer);
+        }
+    }
+
+    public static void register(String name, OutboxView outbox) {
+        OpenOutboxes opening = OPENING.get();
+        if (opening != null) {
+            opening.byName.computeIfAbsent(name, same -> new ArrayList<>()).add(outbox);
+        }
+    }
+
+    /** Throws {@link IllegalStateException} unless exactly one outbox has that name. */
+    public OutboxView named(String name) {
+        List<OutboxView> found = byName.getOrDefault(name, List.of());
+        if (found.size() != 1) {
+            throw new IllegalStateException("the relay needs one outbox '" + name + "', but the active version of the"
+                    + " machine has " + found.size() + "; its outboxes are " + byName.keySet() + ". Make each"
+                    + " StateOutbox once in open(), with a name of its own, and pass that name to OutboxRelay.of");
+        }
+        return found.get(0);
+    }
+
+    public SortedMap<String, Long> metrics() {
+        SortedMap<String, Long> metrics = new TreeMap<>();
+        byName.forEach((name, found) -> {
+            if (found.size() == 1) {
+                long oldest = found.get(0).firstAfter(0);
+                metrics.put("outbox." + name + ".oldest", oldest);
+                metrics.put("outbox." + name + ".waiting", found.get(0).countFrom(oldest));
+            }
+        });
+        return metrics;
+    }
+}
