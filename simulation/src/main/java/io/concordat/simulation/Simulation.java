@@ -1,5 +1,6 @@
 package io.concordat.simulation;
 
+import io.concordat.simulation.internal.plan.QueryWarning;
 import io.concordat.api.StateMachine;
 import io.concordat.config.Settings;
 import io.concordat.config.internal.AgreedLimits;
@@ -92,6 +93,7 @@ public final class Simulation {
     public Simulation workload(Workload other) {
         return changed(p -> {
             p.workload = other;
+p.queryWarning = new QueryWarning();
             p.limits = AgreedLimits.in(MemoryPlan.ofTestCluster(Settings.NONE));
         });
     }

@@ -1,5 +1,6 @@
 package io.concordat.simulation;
 
+import io.concordat.engine.internal.diagnosis.EarlierCommands;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.internal.world.ByzantineCounts;
 import io.concordat.simulation.internal.world.FaultCounts;
@@ -95,10 +96,11 @@ public final class SimulationReport {
     /** Throws {@link AssertionError} with every failed seed and its violation, and the first one shrunk. */
     public void orThrow() {
         if (!passed()) {
-            throw new AssertionError(failures().stream()
-                            .map(f -> "seed " + f.seed() + ": " + f.violations().get(0))
-                            .collect(Collectors.joining("\n"))
-                    + "\n" + explanation.apply(failures().get(0)));
+            String shrunk = explanation.apply(failures().get(0));
+throw new AssertionError(failures().stream()
+ .map(f -> "seed " + f.seed() + ": " + f.violations().get(0))
+ .map(text -> EarlierCommands.areIn(shrunk) ? EarlierCommands.removeFrom(text) : text)
+ .collect(Collectors.joining("\n")) + "\n" + shrunk);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.concordat.simulation;
 
+import io.concordat.simulation.internal.plan.QueryWarning;
 import io.concordat.change.Configuration;
 import io.concordat.simulation.SimulationReport.ByzantineTally;
 import io.concordat.simulation.SimulationReport.FaultTally;
@@ -118,9 +119,9 @@ final class SimulationRun {
         if (hostile != null) {
             byzantine.changed(hostile.changedFields());
         }
-        return new SimulationResult(
-                seed,
-                violations(),
+        List<Violation> violations = violations();
+if (violations.isEmpty()) { warnOfFailedQuery(); }
+return new SimulationResult(seed, violations,
                 time.now(),
                 time.events(),
                 cluster.invariants.checks.count(),
@@ -180,7 +181,14 @@ final class SimulationRun {
         others.forEach(Healing::settle);
     }
 
-    /** All groups share the list. The mistakes of the machine are named as they show in group 0. */
+    private void warnOfFailedQuery() {
+QueryWarning warning = cluster.plan.queryWarning;
+for (int group = 0; warning != null && group < cluster.possibleGroups(); group++) {
+cluster.invariantsOf(group).machine.failedQuery().ifPresent(failure -> warning.print(seed, failure));
+}
+}
+
+/** All groups share the list. The mistakes of the machine are named as they show in group 0. */
     private List<Violation> violations() {
         List<Violation> all = cluster.invariants.machine.explainedViolations();
         for (int group = 1; all.isEmpty() && group < cluster.possibleGroups(); group++) {

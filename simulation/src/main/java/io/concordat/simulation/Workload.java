@@ -67,9 +67,9 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
             return Printable.of(request);
         }
 
-        /** A command and its reply in the report of a violation. */
+        /** A command or a query with its reply, in the report of a violation. */
         default String describe(Bytes command, Bytes reply) {
-            return command + " -> " + reply;
+            return describeRequest(command) + " -> " + Printable.of(reply);
         }
     }
 

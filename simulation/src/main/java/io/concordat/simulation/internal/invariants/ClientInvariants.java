@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.invariants;
 
+import io.concordat.engine.internal.diagnosis.FailedCall;
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
@@ -28,7 +29,8 @@ public final class ClientInvariants {
 
     private final Checks checks;
     private final Workload.Model model;
-    private long modelled = -1;
+    final ModelledCommands history;
+private long modelled = -1;
     private long timerNanos = -1;
     private int timers;
     private long answered;
@@ -55,6 +57,7 @@ public final class ClientInvariants {
     public ClientInvariants(Checks checks, Workload.Model model) {
         this.checks = checks;
         this.model = model;
+this.history = new ModelledCommands(model);
     }
 
     /** A replica has executed a command. The model gets each position once and must give the same reply. */
@@ -65,9 +68,10 @@ public final class ClientInvariants {
         modelled = position.order();
         compare(
                 "reply-equals-replay",
-                () -> "command " + model.describeRequest(command) + " at " + position,
+                position.index(), command,
                 reply,
                 () -> model.replyAt(modelled, command, reply, batchTimes.getOrDefault(position.index(), 0L)));
+history.add(position, command, reply);
     }
 
     /** A replica has called {@code expire}, as call {@code number} at this time. The model gets each call once. */
@@ -80,7 +84,7 @@ public final class ClientInvariants {
         try {
             model.timerRan(clusterNanos);
         } catch (AssertionError | RuntimeException e) {
-            checks.violated("timer-equals-replay", "expire() at cluster time " + clusterNanos + ": " + e);
+            checks.violated("timer-equals-replay", "expire() at cluster time " + clusterNanos + ": " + FailedCall.withUsersLines(e) + history.describeLast());
         }
     }
 
@@ -102,23 +106,23 @@ public final class ClientInvariants {
     public void read(long index, Bytes query, Bytes answer) {
         compare(
                 "read-equals-replay",
-                () -> "query " + model.describeRequest(query) + " at " + index,
+                index, query,
                 answer,
                 () -> model.answerAt(
                         CommandPosition.afterBatch(index), query, answer, batchTimes.getOrDefault(index, 0L)));
     }
 
     /** The model belongs to the user: what it throws is a violation too. */
-    private void compare(String invariant, Supplier<String> request, Bytes reply, Supplier<Bytes> model) {
+    private void compare(String invariant, long index, Bytes request, Bytes reply, Supplier<Bytes> replay) {
         String wrong;
         try {
-            Bytes expected = model.get();
-            wrong = expected.equals(reply) ? "" : " has the reply " + reply + ", a replay says " + expected;
+            Bytes expected = replay.get();
+            wrong = expected.equals(reply) ? "" : ", but a replay says " + model.describe(request, expected);
         } catch (AssertionError | RuntimeException e) {
-            wrong = ": " + e;
+            wrong = ": " + FailedCall.withUsersLines(e);
         }
         String found = wrong;
-        checks.require(found.isEmpty(), invariant, () -> request.get() + found);
+        checks.require(found.isEmpty(), invariant, () -> model.describe(request, reply) + " at index " + index + found + history.describeUpTo(index));
     }
 
     /** An operation begins. Keep the result for {@link #answered}. */

@@ -35,7 +35,7 @@ public final class Invariants {
         this.checks = checks;
         execution = new ExecutionInvariants(checks, now, model);
         clients = new ClientInvariants(checks, model);
-        machine = new MachineInvariants(checks, model);
+        machine = new MachineInvariants(checks, model, clients.history);
         feed = new FeedInvariants(checks);
         positions = new PositionInvariants(checks);
         locks = new LockHolders(checks);

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.invariants;
 
+import java.util.Optional;
 import io.concordat.api.StateMachine;
 import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
 import io.concordat.engine.internal.diagnosis.FailedCall;
@@ -20,10 +21,12 @@ public final class MachineInvariants {
 
     private final Checks checks;
     private final Workload.Model model;
-    private final WriteComparison writes;
+    private final ModelledCommands history;
+private final WriteComparison writes;
     private @Nullable FailedCall failedQuery;
 
-    MachineInvariants(Checks checks, Workload.Model model) {
+    MachineInvariants(Checks checks, Workload.Model model, ModelledCommands history) {
+this.history = history;
         this.checks = checks;
         this.model = model;
         this.writes = new WriteComparison(model::describeRequest, command -> Decoder.NONE);
@@ -42,11 +45,16 @@ public final class MachineInvariants {
             return;
         }
         if (!WITHOUT_ROLLBACK.contains(call.method())) {
-            checks.violated("machine-throws-nothing", call.describe(model::describeRequest));
+            checks.violated("machine-throws-nothing", call.describe(model::describeRequest) + history.describeLast());
         } else if (call.method().equals("query") && failedQuery == null) {
             failedQuery = call;
         }
     }
+
+    /** The first query that threw. That is no violation, because a machine may refuse a query in this way. */
+public Optional<String> failedQuery() {
+return Optional.ofNullable(failedQuery).map(call -> call.describe(model::describeRequest));
+}
 
     /**
      * The violations of the finished run; the first one also names what the machine did wrong. Differing writes do not
@@ -61,7 +69,7 @@ public final class MachineInvariants {
         if (!all.isEmpty()) {
             Violation first = all.get(0);
             String causes = (difference == null ? "" : difference + " ")
-                    + (failedQuery == null ? "" : failedQuery.describe(model::describeRequest) + ". ");
+                    + failedQuery().map(text -> text + ". ").orElse("");
             all.set(
                     0,
                     new Violation(

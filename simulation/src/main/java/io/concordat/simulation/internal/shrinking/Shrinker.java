@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.shrinking;
 
+import io.concordat.engine.internal.diagnosis.EarlierCommands;
 import io.concordat.simulation.Simulation;
 import io.concordat.simulation.Simulation.Shrunk;
 import io.concordat.simulation.SimulationResult;
@@ -123,8 +124,11 @@ public final class Shrinker {
                     + " remain; they may only influence the timing. The last ones:");
             lines.addAll(story.attacks.values());
         }
-        lines.add("its last messages:");
+        // The commands explain a wrong result better than the messages of the protocol do.
+if (!EarlierCommands.areIn(violation(result).message())) {
+lines.add("its last messages:");
         lines.addAll(story.events.values());
+}
         lines.add("then " + violation(result));
         return String.join("\n", lines);
     }
