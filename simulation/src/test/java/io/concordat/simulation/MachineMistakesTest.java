@@ -163,6 +163,13 @@ void theFirstQueryThatThrowsIsPrintedAndTheSeedsPass() {
         .contains("seed 1", "who has A1", "MachineMistakesTest.java");
 }
 
+@Test
+void aDifferenceShowsTheCommandsBeforeIt() {
+AtomicLong clock = new AtomicLong();
+assertThat(report("expire", notes -> notes.put("freed-at", "t" + clock.incrementAndGet())))
+  .containsPattern("commands before it.*\n.*hold A1 -> '\\d+ false'");
+}
+
 private static final class SeatCheck implements Workload.Check<String, String> {
         private long heldUntil;
         private int expiries;

@@ -42,9 +42,9 @@ public final class WriteComparison {
     /** Identifies a call at all members. {@code at} completes {@code kind}: an index or a time. */
     record Call(String kind, long at, Bytes subject, long number) {}
 
-    private record Seen(int member, SortedMap<Bytes, Write> writes, @Nullable Bytes reply) {
+    private record Seen(int member, @Nullable Bytes command, SortedMap<Bytes, Write> writes, @Nullable Bytes reply) {
         long bytes() {
-            long bytes = OVERHEAD_BYTES + length(reply);
+            long bytes = OVERHEAD_BYTES + length(reply) + length(command);
             for (Map.Entry<Bytes, Write> each : writes.entrySet()) {
                 bytes += OVERHEAD_BYTES
                         + each.getKey().length()
@@ -76,6 +76,7 @@ public final class WriteComparison {
     private boolean stopped;
     private @Nullable String difference;
     private @Nullable String differingReply;
+private String earlierCommands = "";
 
     public WriteComparison(Function<Bytes, String> commandText, Function<Bytes, Decoder> repliesTo) {
         this.repliesTo = repliesTo;
@@ -92,7 +93,10 @@ public final class WriteComparison {
         return differingReply;
     }
 
-    public synchronized long newestCommandIndex() {
+    /** The commands before the {@link #difference}, or else before the {@link #differingReply}. */
+public synchronized String earlierCommands() { return earlierCommands; }
+
+public synchronized long newestCommandIndex() {
         return newestCommandIndex;
     }
 
@@ -119,7 +123,7 @@ public final class WriteComparison {
         if (command != null) {
             newestCommandIndex = Math.max(newestCommandIndex, call.at());
         }
-        Seen now = new Seen(member, writes, reply);
+        Seen now = new Seen(member, command, writes, reply);
         Seen earlier = first.putIfAbsent(call, now);
         if (earlier == null) {
             keptBytes += now.bytes();
@@ -127,12 +131,10 @@ public final class WriteComparison {
                 keptBytes -= oldest.next().bytes();
             }
         } else if (!earlier.writes().equals(writes)) {
-            compare(
-                    earlier,
-                    now,
-                    call.kind() + " " + call.at() + (command == null ? "" : ", " + commandText.apply(command)));
+            compare(earlier, now, call);
         } else if (differingReply == null && command != null && !Objects.equals(earlier.reply(), reply)) {
             Decoder replies = repliesTo.apply(command);
+earlierCommands = commandsBefore(call);
             differingReply = "The reply to " + call.kind() + " " + call.at() + ", " + commandText.apply(command)
                     + ", is "
                     + Printable.value(earlier.reply(), reply, replies) + " on member " + earlier.member() + ", but "
@@ -141,7 +143,17 @@ public final class WriteComparison {
         }
     }
 
-    private void compare(Seen earlier, Seen now, String call) {
+    private String commandsBefore(Call call) {
+return EarlierCommands.list(first.entrySet().stream().takeWhile(each -> !each.getKey().equals(call))
+  .filter(each -> each.getValue().command() != null).toList(), each -> {
+    Bytes command = Objects.requireNonNull(each.getValue().command());
+    Bytes reply = each.getValue().reply();
+    return each.getKey().at() + "  " + commandText.apply(command) + " -> " + (reply == null ? "failed" : Printable.of(reply, repliesTo.apply(command)));
+});
+}
+
+private void compare(Seen earlier, Seen now, Call call) {
+Bytes command = now.command();
         SortedSet<Bytes> keys = new TreeSet<>(earlier.writes().keySet());
         keys.addAll(now.writes().keySet());
         for (Bytes key : keys) {
@@ -152,7 +164,8 @@ public final class WriteComparison {
                                 now.writes().getOrDefault(key, earlier.writes().get(key)))
                         .map();
                 Decoder values = map == null ? Decoder.NONE : map.values();
-                difference = "The states first differ after " + call + ": "
+                earlierCommands = commandsBefore(call);
+difference = "The states first differ after " + call.kind() + " " + call.at() + (command == null ? "" : ", " + commandText.apply(command)) + ": "
                         + (map == null ? "key " + Printable.of(key) : map.describeKey(key)) + " is "
                         + Printable.value(one, other, values) + " on member " + earlier.member() + ", but "
                         + Printable.value(other, one, values)

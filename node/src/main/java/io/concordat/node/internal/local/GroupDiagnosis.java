@@ -107,7 +107,8 @@ public final class GroupDiagnosis {
 
     public @Nullable String difference() {
         String inState = writes.difference();
-        return inState == null ? writes.differingReply() : inState;
+        String first = inState == null ? writes.differingReply() : inState;
+return first == null ? null : first + writes.earlierCommands();
     }
 
     /** The status of a member may be older than a reply that it has sent. */

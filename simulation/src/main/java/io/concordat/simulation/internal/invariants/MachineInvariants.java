@@ -1,5 +1,7 @@
 package io.concordat.simulation.internal.invariants;
 
+import io.concordat.simulation.internal.machines.TypedModel;
+import io.concordat.engine.internal.diagnosis.EarlierCommands;
 import java.util.Optional;
 import io.concordat.api.StateMachine;
 import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
@@ -29,7 +31,7 @@ private final WriteComparison writes;
 this.history = history;
         this.checks = checks;
         this.model = model;
-        this.writes = new WriteComparison(model::describeRequest, command -> Decoder.NONE);
+        this.writes = new WriteComparison(model::describeRequest, command -> model instanceof TypedModel<?, ?> typed ? reply -> typed.decoded(command, reply) : Decoder.NONE);
     }
 
     /** {@code continues}: even the first state of this node may be that of an earlier epoch. */
@@ -70,11 +72,13 @@ return Optional.ofNullable(failedQuery).map(call -> call.describe(model::describ
             Violation first = all.get(0);
             String causes = (difference == null ? "" : difference + " ")
                     + failedQuery().map(text -> text + ". ").orElse("");
-            all.set(
+            // The cause lies before the first difference, however late its consequence shows.
+String consequence = difference == null ? first.message() : EarlierCommands.removeFrom(first.message()) + writes.earlierCommands();
+all.set(
                     0,
                     new Violation(
                             first.invariant(),
-                            (causes.isEmpty() ? "" : causes + "Then: ") + first.message(),
+                            (causes.isEmpty() ? "" : causes + "Then: ") + consequence,
                             first.atNanos()));
         }
         return List.copyOf(all);

@@ -65,7 +65,7 @@ public record TypedModel<Q, R>(Codec.Pair<Q, R> codec, Check<Q, R> check) implem
         }
     }
 
-    private R decoded(Bytes request, Bytes reply) {
+    public R decoded(Bytes request, Bytes reply) {
         try {
             return TypedGroup.reply(new Change(request, reply), codec);
         } catch (MalformedException e) {
