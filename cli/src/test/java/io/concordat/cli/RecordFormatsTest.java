@@ -17,6 +17,7 @@ import io.concordat.engine.internal.diagnosis.RecordFormats.OpenedMap;
 import io.concordat.records.Descending;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordKeyCodec;
+import io.concordat.records.Since;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -138,7 +139,96 @@ class RecordFormatsTest {
         }
     }
 
+    interface Alone {
+        record Job(long number) {}
+
+        enum Kind {
+            PRINT
+        }
+
+        record Jobs(List<Job> jobs) {}
+
+        record Counts(Map<Kind, Long> byKind) {}
+    }
+
+    sealed interface Joined {
+        record Job(long number) implements Joined {}
+
+        record Task(long number) implements Joined {}
+
+        enum Kind implements Joined {
+            PRINT
+        }
+
+        record Jobs(List<Job> jobs) {}
+
+        record Counts(Map<Kind, Long> byKind) {}
+    }
+
+    @Since("2")
+    sealed interface JoinedLater {
+        record Job(long number) implements JoinedLater {}
+    }
+
     private List<String> file = List.of();
+
+    @Test
+    void aTypeJoinsOrLeavesASealedInterfaceOnlyInANewVersion() {
+        Map.of(
+                        Alone.Job.class,
+                        Joined.Job.class,
+                        Joined.Job.class,
+                        Alone.Job.class,
+                        Alone.Kind.class,
+                        Joined.Kind.class,
+                        Alone.Jobs.class,
+                        Joined.Jobs.class)
+                .forEach((before, after) -> {
+                    file = List.of();
+                    check(1, values(before));
+                    assertThatThrownBy(() -> check(1, values(after)))
+                            .hasMessageContainingAll(".(name)", "sealed interface");
+                    check(1, values(before), values(after));
+                });
+    }
+
+    @Test
+    void aSealedInterfaceThatChangesNoBytesPasses() {
+        RecordCodec<JoinedLater.Job> marked =
+                RecordCodec.of(JoinedLater.Job.class).asOf("1");
+        assertThat(marked.encode(new JoinedLater.Job(1)))
+                .isEqualTo(RecordCodec.of(Alone.Job.class).encode(new Alone.Job(1)));
+        check(1, values(Alone.Job.class));
+        check(1, new OpenedMap("m", Codec.UTF8, marked));
+
+        file = List.of();
+        assertThat(RecordCodec.of(Joined.Counts.class).encode(new Joined.Counts(Map.of(Joined.Kind.PRINT, 1L))))
+                .isEqualTo(RecordCodec.of(Alone.Counts.class).encode(new Alone.Counts(Map.of(Alone.Kind.PRINT, 1L))));
+        check(1, values(Alone.Counts.class));
+        check(1, values(Joined.Counts.class));
+    }
+
+    @Test
+    void aRecordOfASealedInterfaceCannotBeRenamed() {
+        assertThatThrownBy(() -> RecordCodec.of(Joined.Task.class)
+                        .decode(RecordCodec.of(Joined.Job.class).encode(new Joined.Job(1))))
+                .isInstanceOf(MalformedException.class);
+        failsInEveryVersion(values(Joined.Job.class), values(Joined.Task.class), "Job.(name)");
+    }
+
+    @Test
+    void aFileWithoutNamesStaysValidAndIsCompleted() {
+        file = List.of(
+                "version 1 | notation 2",
+                "version 1 | map 'm' | (value) | Job",
+                "version 1 | map 'm' | Job.number | long",
+                "version 2 | notation 2",
+                "version 2 | map 'm' | (value) | Task",
+                "version 2 | map 'm' | Task.number | long");
+        check(1, values(Joined.Job.class), values(Joined.Task.class));
+        check(1, values(Joined.Job.class), values(Joined.Task.class));
+        assertThatThrownBy(() -> check(1, values(Alone.Job.class))).hasMessageContaining("Job.(name)");
+    }
 
     @ParameterizedTest
     @ValueSource(classes = {Reversed.class, Swapped.class, Shifted.class, Fewer.class, Wider.class, Shorter.class})

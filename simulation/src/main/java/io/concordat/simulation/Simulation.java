@@ -1,6 +1,5 @@
 package io.concordat.simulation;
 
-import io.concordat.simulation.internal.plan.QueryWarning;
 import io.concordat.api.StateMachine;
 import io.concordat.config.Settings;
 import io.concordat.config.internal.AgreedLimits;
@@ -17,6 +16,7 @@ import io.concordat.simulation.internal.plan.ChangeKind;
 import io.concordat.simulation.internal.plan.FaultSelection;
 import io.concordat.simulation.internal.plan.GreyFault;
 import io.concordat.simulation.internal.plan.HandoverStep;
+import io.concordat.simulation.internal.plan.QueryWarning;
 import io.concordat.simulation.internal.plan.SeededCpu;
 import io.concordat.simulation.internal.plan.SeededGrey;
 import io.concordat.simulation.internal.plan.SeededMix;
@@ -93,7 +93,7 @@ public final class Simulation {
     public Simulation workload(Workload other) {
         return changed(p -> {
             p.workload = other;
-p.queryWarning = new QueryWarning();
+            p.queryWarning = new QueryWarning();
             p.limits = AgreedLimits.in(MemoryPlan.ofTestCluster(Settings.NONE));
         });
     }

@@ -97,10 +97,11 @@ public final class SimulationReport {
     public void orThrow() {
         if (!passed()) {
             String shrunk = explanation.apply(failures().get(0));
-throw new AssertionError(failures().stream()
- .map(f -> "seed " + f.seed() + ": " + f.violations().get(0))
- .map(text -> EarlierCommands.areIn(shrunk) ? EarlierCommands.removeFrom(text) : text)
- .collect(Collectors.joining("\n")) + "\n" + shrunk);
+            throw new AssertionError(failures().stream()
+                            .map(f -> "seed " + f.seed() + ": " + f.violations().get(0))
+                            .map(text -> EarlierCommands.areIn(shrunk) ? EarlierCommands.removeFrom(text) : text)
+                            .collect(Collectors.joining("\n"))
+                    + "\n" + shrunk);
         }
     }
 

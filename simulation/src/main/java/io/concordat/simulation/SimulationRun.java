@@ -1,6 +1,5 @@
 package io.concordat.simulation;
 
-import io.concordat.simulation.internal.plan.QueryWarning;
 import io.concordat.change.Configuration;
 import io.concordat.simulation.SimulationReport.ByzantineTally;
 import io.concordat.simulation.SimulationReport.FaultTally;
@@ -16,6 +15,7 @@ import io.concordat.simulation.internal.faults.Healing;
 import io.concordat.simulation.internal.faults.InvalidChanges;
 import io.concordat.simulation.internal.faults.ProgressWatch;
 import io.concordat.simulation.internal.plan.ChangeKind;
+import io.concordat.simulation.internal.plan.QueryWarning;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import io.concordat.simulation.internal.restore.SeededRestores;
 import io.concordat.simulation.internal.time.VirtualTime;
@@ -120,8 +120,12 @@ final class SimulationRun {
             byzantine.changed(hostile.changedFields());
         }
         List<Violation> violations = violations();
-if (violations.isEmpty()) { warnOfFailedQuery(); }
-return new SimulationResult(seed, violations,
+        if (violations.isEmpty()) {
+            warnOfFailedQuery();
+        }
+        return new SimulationResult(
+                seed,
+                violations,
                 time.now(),
                 time.events(),
                 cluster.invariants.checks.count(),
@@ -182,13 +186,13 @@ return new SimulationResult(seed, violations,
     }
 
     private void warnOfFailedQuery() {
-QueryWarning warning = cluster.plan.queryWarning;
-for (int group = 0; warning != null && group < cluster.possibleGroups(); group++) {
-cluster.invariantsOf(group).machine.failedQuery().ifPresent(failure -> warning.print(seed, failure));
-}
-}
+        QueryWarning warning = cluster.plan.queryWarning;
+        for (int group = 0; warning != null && group < cluster.possibleGroups(); group++) {
+            cluster.invariantsOf(group).machine.failedQuery().ifPresent(failure -> warning.print(seed, failure));
+        }
+    }
 
-/** All groups share the list. The mistakes of the machine are named as they show in group 0. */
+    /** All groups share the list. The mistakes of the machine are named as they show in group 0. */
     private List<Violation> violations() {
         List<Violation> all = cluster.invariants.machine.explainedViolations();
         for (int group = 1; all.isEmpty() && group < cluster.possibleGroups(); group++) {

@@ -1,12 +1,7 @@
 package io.concordat.simulation;
 
-import org.junit.jupiter.api.parallel.Resources;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import java.nio.charset.StandardCharsets;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
@@ -17,6 +12,9 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.raft.RaftFactory;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,6 +23,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 
 /** What a user reads when the mistake is in the state machine. */
 @Tag("slow")
@@ -133,44 +133,47 @@ class MachineMistakesTest {
     }
 
     @Test
-void aFailedCheckShowsTheReplyItsLineAndTheCommandsBeforeIt() {
-    Simulation simulation = simulation(() -> new Seat((method, notes) -> {}), (command, reply) -> assertThat(reply).endsWith("false"));
-    assertThatThrownBy(() -> simulation.seeds(1, 1).run().orThrow()).message()
-        .containsPattern("hold A1 -> \\d+ true at index")
-        .containsPattern("commands before it.*\n.*hold A1 -> \\d+ false")
-        .containsOnlyOnce("commands before it")
-        .contains("MachineMistakesTest.java")
-        .doesNotContain("its last messages");
-}
-
-@Test
-@ResourceLock(Resources.SYSTEM_ERR)
-void theFirstQueryThatThrowsIsPrintedAndTheSeedsPass() {
-    Supplier<StateMachine> machine = () -> new Seat((method, notes) -> {
-        if (method.equals("query") && notes.get("until") != null) {
-            throw new IllegalStateException("the holder is secret");
-        }
-    });
-    PrintStream original = System.err;
-    ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
-    try {
-        simulation(machine, (command, reply) -> {}).seeds(1, 2).run().orThrow();
-    } finally {
-        System.setErr(original);
+    void aFailedCheckShowsTheReplyItsLineAndTheCommandsBeforeIt() {
+        Simulation simulation = simulation(() -> new Seat((method, notes) -> {}), (command, reply) -> assertThat(reply)
+                .endsWith("false"));
+        assertThatThrownBy(() -> simulation.seeds(1, 1).run().orThrow())
+                .message()
+                .containsPattern("hold A1 -> \\d+ true at index")
+                .containsPattern("commands before it.*\n.*hold A1 -> \\d+ false")
+                .containsOnlyOnce("commands before it")
+                .contains("MachineMistakesTest.java")
+                .doesNotContain("its last messages");
     }
-    assertThat(printed.toString(StandardCharsets.UTF_8)).containsOnlyOnce("the holder is secret")
-        .contains("seed 1", "who has A1", "MachineMistakesTest.java");
-}
 
-@Test
-void aDifferenceShowsTheCommandsBeforeIt() {
-AtomicLong clock = new AtomicLong();
-assertThat(report("expire", notes -> notes.put("freed-at", "t" + clock.incrementAndGet())))
-  .containsPattern("commands before it.*\n.*hold A1 -> '\\d+ false'");
-}
+    @Test
+    @ResourceLock(Resources.SYSTEM_ERR)
+    void theFirstQueryThatThrowsIsPrintedAndTheSeedsPass() {
+        Supplier<StateMachine> machine = () -> new Seat((method, notes) -> {
+            if (method.equals("query") && notes.get("until") != null) {
+                throw new IllegalStateException("the holder is secret");
+            }
+        });
+        PrintStream original = System.err;
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        try {
+            simulation(machine, (command, reply) -> {}).seeds(1, 2).run().orThrow();
+        } finally {
+            System.setErr(original);
+        }
+        assertThat(printed.toString(StandardCharsets.UTF_8))
+                .containsOnlyOnce("the holder is secret")
+                .contains("seed 1", "who has A1", "MachineMistakesTest.java");
+    }
 
-private static final class SeatCheck implements Workload.Check<String, String> {
+    @Test
+    void aDifferenceShowsTheCommandsBeforeIt() {
+        AtomicLong clock = new AtomicLong();
+        assertThat(report("expire", notes -> notes.put("freed-at", "t" + clock.incrementAndGet())))
+                .containsPattern("commands before it.*\n.*hold A1 -> '\\d+ false'");
+    }
+
+    private static final class SeatCheck implements Workload.Check<String, String> {
         private long heldUntil;
         private int expiries;
         private int answers;

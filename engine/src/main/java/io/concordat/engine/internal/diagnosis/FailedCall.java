@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.diagnosis;
 
-import java.util.regex.Pattern;
 import io.concordat.bytes.Bytes;
 import java.util.Arrays;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +32,9 @@ public record FailedCall(int member, String method, @Nullable Bytes request, Thr
             text.append(i == 0 ? "" : "; caused by ").append(cause);
             Arrays.stream(cause.getStackTrace())
                     .takeWhile(frame -> !frame.getClassName().equals(DiagnosedMachine.class.getName()))
-                    .filter(frame -> !LIBRARY_CLASS.matcher(frame.getClassName()).matches()).findFirst()
+                    .filter(frame ->
+                            !LIBRARY_CLASS.matcher(frame.getClassName()).matches())
+                    .findFirst()
                     .ifPresent(frame -> text.append(" at ").append(frame));
         }
         return text.toString();

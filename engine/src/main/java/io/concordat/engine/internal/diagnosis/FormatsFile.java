@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +25,12 @@ final class FormatsFile {
     private static final Pattern DIGITS = Pattern.compile("\\d{1,20}");
     private static final Comparator<String> OLDEST_FIRST = Comparator.comparing(version -> DIGITS.matcher(version)
             .replaceAll(number -> "0".repeat(20 - number.group().length()) + number.group()));
+
+    /** Release 0.7 wrote no layouts and no substitutes, and merged types with the same simple name. */
+    static final int WITH_LAYOUTS = 2;
+
+    /** Releases up to 0.10 wrote no {@link UnreadParts#NAME}. This is the present notation. */
+    static final int WITH_NAMES = 3;
 
     private final List<String> text;
 
@@ -71,13 +78,18 @@ final class FormatsFile {
         return !linesOf(version).isEmpty();
     }
 
-    /** Release 0.7 wrote no layouts and no substitutes, and merged types with the same simple name. */
-    boolean hasFirstNotation(String version) {
-        return hasVersion(version) && !hasLine(notationOf(version));
+    /** Whether the lines of this version were written before that notation existed. */
+    boolean predates(String version, int notation) {
+        return hasVersion(version)
+                && IntStream.rangeClosed(notation, WITH_NAMES).noneMatch(each -> hasLine(notationLine(version, each)));
     }
 
-    private static String notationOf(String version) {
-        return "version " + version + " | notation 2";
+    private boolean hasFirstNotation(String version) {
+        return predates(version, WITH_LAYOUTS);
+    }
+
+    private static String notationLine(String version, int notation) {
+        return "version " + version + " | notation " + notation;
     }
 
     /**
@@ -125,14 +137,20 @@ final class FormatsFile {
                 .distinct()
                 .sorted(Comparator.comparing(Line::toString))
                 .toList();
+        List<Line> comparable = predates(version, WITH_NAMES)
+                ? now.stream()
+                        .filter(line -> !line.part.endsWith(UnreadParts.NAME))
+                        .toList()
+                : now;
         List<String> changes = before.isEmpty()
                 ? List.of()
-                : changes(before, hasFirstNotation(version) ? inFirstNotation(now, before) : now, formats);
+                : changes(
+                        before, hasFirstNotation(version) ? inFirstNotation(comparable, before) : comparable, formats);
         text.removeIf(each -> Line.parse(each)
                 .filter(line -> line.version.equals(version) && !now.contains(line))
                 .isPresent());
-        if (!now.isEmpty() && !hasLine(notationOf(version))) {
-            text.add(notationOf(version));
+        if (!now.isEmpty() && !hasLine(notationLine(version, WITH_NAMES))) {
+            text.add(notationLine(version, WITH_NAMES));
         }
         now.stream().filter(line -> !before.contains(line)).map(Line::toString).forEach(text::add);
         return changes;

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +36,11 @@ public final class RecordFormats {
 
     /** What a version does not read. Its code may convert more than a format shows, so the file can accept that. */
     private record Loss(String version, String subject, String parts) {
+        /** The first notation whose check found such a loss. */
+        int notation() {
+            return parts.contains(UnreadParts.NAME) ? FormatsFile.WITH_NAMES : FormatsFile.WITH_LAYOUTS;
+        }
+
         String acceptance() {
             return "accept for version " + version + " | " + subject + " | " + parts;
         }
@@ -79,8 +85,13 @@ public final class RecordFormats {
                                 ? Set.<String>of()
                                 : UnreadParts.of(stored.parts(), each.parts()))
                         .min(Comparator.comparingInt(Set::size))
-                        .filter(unread -> !unread.isEmpty())
-                        .ifPresent(unread -> found.add(new Loss(version, stored.subject(), unread.toString())));
+                        .stream()
+                        .flatMap(Set::stream)
+                        // Names are a loss of their own, so that the lines by which older files accept the others still
+                        // match.
+                        .collect(Collectors.groupingBy(
+                                part -> part.contains(UnreadParts.NAME), TreeMap::new, Collectors.toList()))
+                        .forEach((names, unread) -> found.add(new Loss(version, stored.subject(), unread.toString())));
             }
         }
         return found;
@@ -127,6 +138,10 @@ public final class RecordFormats {
                         + " other changes in a new version. Other keys need a map with another name. If this version"
                         + " was never deployed, or its bytes are the same, delete its lines from the file.");
                 found.addAll(changes);
+                if (changes.stream().anyMatch(line -> line.contains(UnreadParts.NAME))) {
+                    found.add("A record or an enum writes its (name) exactly while it belongs to a sealed interface."
+                            + " Keep the old interface, and mark a new one with @Since.");
+                }
             }
         });
         if (!found.isEmpty()) {
@@ -146,7 +161,7 @@ public final class RecordFormats {
         all.removeIf(loss -> file.hasLine(loss.acceptance()));
         List<String> messages = new ArrayList<>();
         for (Loss loss : all) {
-            if (file.hasFirstNotation(loss.version)) {
+            if (file.predates(loss.version, loss.notation())) {
                 // This version has passed a weaker check, and may be deployed already.
                 LoggerFactory.getLogger(RecordFormats.class)
                         .warn("{} Check that no such data is stored.", loss.message());

@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 final class UnreadParts {
     static final String WRITTEN_AS = "(written as)";
 
+    /** Ends the part that holds the name which a member of a sealed interface writes before its value. */
+    static final String NAME = ".(name)";
+
     private static final String ROOT = "(value)";
 
     private final SortedMap<String, String> stored;
@@ -61,9 +64,10 @@ final class UnreadParts {
     /** False if the types themselves do not fit. A type that has parts is judged by those. */
     private boolean compareTypes(DescribedType type, DescribedType successor) {
         List<String> parts = stored.keySet().stream()
-                .filter(part -> part.startsWith(type.name() + "."))
+                .filter(part -> part.startsWith(type.name() + ".") && !part.endsWith(NAME))
                 .toList();
         if (compared.add(List.of(type.name(), successor.name()))) {
+            compareNames(type.name(), successor.name());
             for (String part : parts) {
                 if (isConstant(stored.getOrDefault(part.replace(WRITTEN_AS, ""), ""))) {
                     compareConstant(part.replace(WRITTEN_AS, ""), successor.name());
@@ -84,6 +88,15 @@ final class UnreadParts {
             fits = compareTypes(type.arguments().get(i), successor.arguments().get(i));
         }
         return fits;
+    }
+
+    /** A type reads its old values after it has joined or left a sealed interface, but not under another name. */
+    private void compareNames(String type, String successor) {
+        String before = stored.get(type + NAME);
+        String now = read.getOrDefault(successor + NAME, successor.replaceFirst("#\\d+$", ""));
+        if (before != null && !before.equals(now)) {
+            unread.add(type + NAME + " (was " + before + ", is " + now + ")");
+        }
     }
 
     /** Constants are paired by what is stored, which annotations can set apart from their names. */

@@ -76,7 +76,7 @@ public final class WriteComparison {
     private boolean stopped;
     private @Nullable String difference;
     private @Nullable String differingReply;
-private String earlierCommands = "";
+    private String earlierCommands = "";
 
     public WriteComparison(Function<Bytes, String> commandText, Function<Bytes, Decoder> repliesTo) {
         this.repliesTo = repliesTo;
@@ -94,9 +94,11 @@ private String earlierCommands = "";
     }
 
     /** The commands before the {@link #difference}, or else before the {@link #differingReply}. */
-public synchronized String earlierCommands() { return earlierCommands; }
+    public synchronized String earlierCommands() {
+        return earlierCommands;
+    }
 
-public synchronized long newestCommandIndex() {
+    public synchronized long newestCommandIndex() {
         return newestCommandIndex;
     }
 
@@ -134,7 +136,7 @@ public synchronized long newestCommandIndex() {
             compare(earlier, now, call);
         } else if (differingReply == null && command != null && !Objects.equals(earlier.reply(), reply)) {
             Decoder replies = repliesTo.apply(command);
-earlierCommands = commandsBefore(call);
+            earlierCommands = commandsBefore(call);
             differingReply = "The reply to " + call.kind() + " " + call.at() + ", " + commandText.apply(command)
                     + ", is "
                     + Printable.value(earlier.reply(), reply, replies) + " on member " + earlier.member() + ", but "
@@ -144,16 +146,21 @@ earlierCommands = commandsBefore(call);
     }
 
     private String commandsBefore(Call call) {
-return EarlierCommands.list(first.entrySet().stream().takeWhile(each -> !each.getKey().equals(call))
-  .filter(each -> each.getValue().command() != null).toList(), each -> {
-    Bytes command = Objects.requireNonNull(each.getValue().command());
-    Bytes reply = each.getValue().reply();
-    return each.getKey().at() + "  " + commandText.apply(command) + " -> " + (reply == null ? "failed" : Printable.of(reply, repliesTo.apply(command)));
-});
-}
+        return EarlierCommands.list(
+                first.entrySet().stream()
+                        .takeWhile(each -> !each.getKey().equals(call))
+                        .filter(each -> each.getValue().command() != null)
+                        .toList(),
+                each -> {
+                    Bytes command = Objects.requireNonNull(each.getValue().command());
+                    Bytes reply = each.getValue().reply();
+                    return each.getKey().at() + "  " + commandText.apply(command) + " -> "
+                            + (reply == null ? "failed" : Printable.of(reply, repliesTo.apply(command)));
+                });
+    }
 
-private void compare(Seen earlier, Seen now, Call call) {
-Bytes command = now.command();
+    private void compare(Seen earlier, Seen now, Call call) {
+        Bytes command = now.command();
         SortedSet<Bytes> keys = new TreeSet<>(earlier.writes().keySet());
         keys.addAll(now.writes().keySet());
         for (Bytes key : keys) {
@@ -165,7 +172,8 @@ Bytes command = now.command();
                         .map();
                 Decoder values = map == null ? Decoder.NONE : map.values();
                 earlierCommands = commandsBefore(call);
-difference = "The states first differ after " + call.kind() + " " + call.at() + (command == null ? "" : ", " + commandText.apply(command)) + ": "
+                difference = "The states first differ after " + call.kind() + " " + call.at()
+                        + (command == null ? "" : ", " + commandText.apply(command)) + ": "
                         + (map == null ? "key " + Printable.of(key) : map.describeKey(key)) + " is "
                         + Printable.value(one, other, values) + " on member " + earlier.member() + ", but "
                         + Printable.value(other, one, values)

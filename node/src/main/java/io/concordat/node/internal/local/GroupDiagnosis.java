@@ -108,7 +108,7 @@ public final class GroupDiagnosis {
     public @Nullable String difference() {
         String inState = writes.difference();
         String first = inState == null ? writes.differingReply() : inState;
-return first == null ? null : first + writes.earlierCommands();
+        return first == null ? null : first + writes.earlierCommands();
     }
 
     /** The status of a member may be older than a reply that it has sent. */

@@ -1,10 +1,10 @@
 package io.concordat.simulation.internal.invariants;
 
-import io.concordat.engine.internal.diagnosis.FailedCall;
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.engine.internal.diagnosis.FailedCall;
 import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ public final class ClientInvariants {
     private final Checks checks;
     private final Workload.Model model;
     final ModelledCommands history;
-private long modelled = -1;
+    private long modelled = -1;
     private long timerNanos = -1;
     private int timers;
     private long answered;
@@ -57,7 +57,7 @@ private long modelled = -1;
     public ClientInvariants(Checks checks, Workload.Model model) {
         this.checks = checks;
         this.model = model;
-this.history = new ModelledCommands(model);
+        this.history = new ModelledCommands(model);
     }
 
     /** A replica has executed a command. The model gets each position once and must give the same reply. */
@@ -68,10 +68,11 @@ this.history = new ModelledCommands(model);
         modelled = position.order();
         compare(
                 "reply-equals-replay",
-                position.index(), command,
+                position.index(),
+                command,
                 reply,
                 () -> model.replyAt(modelled, command, reply, batchTimes.getOrDefault(position.index(), 0L)));
-history.add(position, command, reply);
+        history.add(position, command, reply);
     }
 
     /** A replica has called {@code expire}, as call {@code number} at this time. The model gets each call once. */
@@ -84,7 +85,10 @@ history.add(position, command, reply);
         try {
             model.timerRan(clusterNanos);
         } catch (AssertionError | RuntimeException e) {
-            checks.violated("timer-equals-replay", "expire() at cluster time " + clusterNanos + ": " + FailedCall.withUsersLines(e) + history.describeLast());
+            checks.violated(
+                    "timer-equals-replay",
+                    "expire() at cluster time " + clusterNanos + ": " + FailedCall.withUsersLines(e)
+                            + history.describeLast());
         }
     }
 
@@ -106,7 +110,8 @@ history.add(position, command, reply);
     public void read(long index, Bytes query, Bytes answer) {
         compare(
                 "read-equals-replay",
-                index, query,
+                index,
+                query,
                 answer,
                 () -> model.answerAt(
                         CommandPosition.afterBatch(index), query, answer, batchTimes.getOrDefault(index, 0L)));
@@ -122,7 +127,10 @@ history.add(position, command, reply);
             wrong = ": " + FailedCall.withUsersLines(e);
         }
         String found = wrong;
-        checks.require(found.isEmpty(), invariant, () -> model.describe(request, reply) + " at index " + index + found + history.describeUpTo(index));
+        checks.require(
+                found.isEmpty(),
+                invariant,
+                () -> model.describe(request, reply) + " at index " + index + found + history.describeUpTo(index));
     }
 
     /** An operation begins. Keep the result for {@link #answered}. */

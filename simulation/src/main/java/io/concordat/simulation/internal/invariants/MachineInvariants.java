@@ -1,18 +1,18 @@
 package io.concordat.simulation.internal.invariants;
 
-import io.concordat.simulation.internal.machines.TypedModel;
-import io.concordat.engine.internal.diagnosis.EarlierCommands;
-import java.util.Optional;
 import io.concordat.api.StateMachine;
 import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
+import io.concordat.engine.internal.diagnosis.EarlierCommands;
 import io.concordat.engine.internal.diagnosis.FailedCall;
 import io.concordat.engine.internal.diagnosis.WriteComparison;
 import io.concordat.runtime.internal.ReadableState.Decoder;
 import io.concordat.simulation.SimulationResult.Violation;
 import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.machines.IntendedFailure;
+import io.concordat.simulation.internal.machines.TypedModel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,14 +24,18 @@ public final class MachineInvariants {
     private final Checks checks;
     private final Workload.Model model;
     private final ModelledCommands history;
-private final WriteComparison writes;
+    private final WriteComparison writes;
     private @Nullable FailedCall failedQuery;
 
     MachineInvariants(Checks checks, Workload.Model model, ModelledCommands history) {
-this.history = history;
+        this.history = history;
         this.checks = checks;
         this.model = model;
-        this.writes = new WriteComparison(model::describeRequest, command -> model instanceof TypedModel<?, ?> typed ? reply -> typed.decoded(command, reply) : Decoder.NONE);
+        this.writes = new WriteComparison(
+                model::describeRequest,
+                command -> model instanceof TypedModel<?, ?> typed
+                        ? reply -> typed.decoded(command, reply)
+                        : Decoder.NONE);
     }
 
     /** {@code continues}: even the first state of this node may be that of an earlier epoch. */
@@ -54,9 +58,9 @@ this.history = history;
     }
 
     /** The first query that threw. That is no violation, because a machine may refuse a query in this way. */
-public Optional<String> failedQuery() {
-return Optional.ofNullable(failedQuery).map(call -> call.describe(model::describeRequest));
-}
+    public Optional<String> failedQuery() {
+        return Optional.ofNullable(failedQuery).map(call -> call.describe(model::describeRequest));
+    }
 
     /**
      * The violations of the finished run; the first one also names what the machine did wrong. Differing writes do not
@@ -73,8 +77,10 @@ return Optional.ofNullable(failedQuery).map(call -> call.describe(model::describ
             String causes = (difference == null ? "" : difference + " ")
                     + failedQuery().map(text -> text + ". ").orElse("");
             // The cause lies before the first difference, however late its consequence shows.
-String consequence = difference == null ? first.message() : EarlierCommands.removeFrom(first.message()) + writes.earlierCommands();
-all.set(
+            String consequence = difference == null
+                    ? first.message()
+                    : EarlierCommands.removeFrom(first.message()) + writes.earlierCommands();
+            all.set(
                     0,
                     new Violation(
                             first.invariant(),

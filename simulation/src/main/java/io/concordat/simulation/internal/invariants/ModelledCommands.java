@@ -1,9 +1,9 @@
 package io.concordat.simulation.internal.invariants;
 
-import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
-import io.concordat.simulation.Workload;
-import io.concordat.engine.internal.diagnosis.EarlierCommands;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.diagnosis.EarlierCommands;
+import io.concordat.simulation.Workload;
+import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +29,9 @@ final class ModelledCommands {
     /** A query may have read an older state, on which later commands had no effect. */
     String describeUpTo(long index) {
         return EarlierCommands.list(
-                commands.stream().takeWhile(each -> each.position.index() <= index).toList(),
+                commands.stream()
+                        .takeWhile(each -> each.position.index() <= index)
+                        .toList(),
                 each -> each.position + "  " + model.describe(each.command, each.reply));
     }
 }

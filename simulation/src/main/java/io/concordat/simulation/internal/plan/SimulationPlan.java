@@ -64,8 +64,8 @@ public final class SimulationPlan implements Cloneable {
 
     public boolean services;
     public Workload workload = REGISTERS;
-/** Null for the simulator's own machine. */
-public @Nullable QueryWarning queryWarning;
+    /** Null for the simulator's own machine. */
+    public @Nullable QueryWarning queryWarning;
     /** Some seeds lower them. */
     public Limits limits = Limits.DEFAULTS;
     /** Replaces the machine of the workload. */

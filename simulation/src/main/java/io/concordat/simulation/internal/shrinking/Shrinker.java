@@ -125,10 +125,10 @@ public final class Shrinker {
             lines.addAll(story.attacks.values());
         }
         // The commands explain a wrong result better than the messages of the protocol do.
-if (!EarlierCommands.areIn(violation(result).message())) {
-lines.add("its last messages:");
-        lines.addAll(story.events.values());
-}
+        if (!EarlierCommands.areIn(violation(result).message())) {
+            lines.add("its last messages:");
+            lines.addAll(story.events.values());
+        }
         lines.add("then " + violation(result));
         return String.join("\n", lines);
     }
