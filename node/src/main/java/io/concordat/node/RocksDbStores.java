@@ -1,5 +1,7 @@
 package io.concordat.node;
 
+import io.concordat.api.StateMachine;
+import io.concordat.runtime.internal.MachineOnDisk;
 import java.io.Closeable;
 import java.io.IOError;
 import java.io.IOException;
@@ -7,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * The stores of one member's groups, each in a subdirectory with the name of its group. A store is opened on demand,
@@ -37,10 +40,35 @@ public final class RocksDbStores implements Closeable {
         }
     }
 
-    private synchronized RocksDbStore openOnce(String group) throws IOException {
+    /**
+     * The same machines, with all their keyed state in the store of {@code group}. The argument of their {@code open}
+     * then has the costs and limits of {@link io.concordat.api.KeyedStore#state}, except that {@code open} may write 16
+     * MiB. Needs engine revision 9. Opens no store.
+     *
+     * <p>Their version ends in {@code +disk}. To move a deployed machine, host them after it, and upgrade. The entries
+     * then move while the group serves, until the metric {@code disk.unmoved} is 0. There is no way back to the heap.
+     *
+     * @param machines must make a new machine each time, which overrides neither {@code durableStore} nor {@code freeze}
+     */
+    @SuppressWarnings("ReferenceEquality")
+    public Supplier<StateMachine> onDisk(String group, Supplier<? extends StateMachine> machines) {
+        requireName(group);
+        StateMachine first = Objects.requireNonNull(machines.get(), "the supplier of the state machine returned null");
+        if (first == machines.get()) {
+            // The wrappers would hide that, and the trial before an upgrade would open the running machine.
+            throw new IllegalArgumentException("onDisk needs a new machine from each call, as from Ledger::new");
+        }
+        return () -> new MachineOnDisk(group, machines.get(), () -> of(group));
+    }
+
+    private static void requireName(String group) {
         if (!group.matches("[A-Za-z0-9._-]+") || group.equals(".") || group.equals("..")) {
             throw new IllegalArgumentException("'" + group + "' is not the name of a group");
         }
+    }
+
+    private synchronized RocksDbStore openOnce(String group) throws IOException {
+        requireName(group);
         if (closed) {
             throw new IOException("the stores in " + directory + " are closed: close them after the node");
         }

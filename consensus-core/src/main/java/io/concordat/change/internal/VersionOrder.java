@@ -2,6 +2,7 @@ package io.concordat.change.internal;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.runtime.internal.MachineOnDisk;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,7 +69,13 @@ public final class VersionOrder {
                 + RULE;
     }
 
-    private static boolean falls(String from, String to) {
+    private static boolean falls(String earlier, String later) {
+        String from = MachineOnDisk.ownVersion(earlier);
+        String to = MachineOnDisk.ownVersion(later);
+        if (from.equals(to)) {
+            // There is no way from the disk back to the heap.
+            return isNumeric(from) && earlier.length() > later.length();
+        }
         return isNumeric(from) && isNumeric(to) && Arrays.compare(numbers(from), numbers(to)) > 0;
     }
 

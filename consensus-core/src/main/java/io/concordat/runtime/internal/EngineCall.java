@@ -58,7 +58,7 @@ public interface EngineCall {
     /** How many bytes the command has added so far, if a limit of the state forbids that; otherwise 0. */
     long excessGrowth();
 
-    /** Keeps the command from listeners, unless it also calls {@link #show}. */
+    /** Keeps the command or timer from listeners, unless it also calls {@link #show}. */
     void hide();
 
     /** The command has made a change that listeners must get, even if another part of it was a repeat. */

@@ -2,6 +2,7 @@ package io.concordat.spring.internal;
 
 import io.concordat.NodeBuilder;
 import io.concordat.api.StateMachine;
+import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.spring.HostedMachine;
 import io.concordat.spring.HostedType;
 import java.util.HashSet;
@@ -53,7 +54,7 @@ final class MachineBeans {
 
     /** Spring records no dependency on a bean that is looked up later, as through an {@code ObjectProvider}. */
     private static boolean supplies(Supplier<StateMachine> hosted, StateMachine bean, boolean prototype) {
-        StateMachine supplied = withoutProxy(hosted.get());
+        StateMachine supplied = MachineOnDisk.unwrap(withoutProxy(hosted.get()));
         return prototype ? bean.getClass().isInstance(supplied) : supplied == bean;
     }
 
@@ -62,6 +63,9 @@ final class MachineBeans {
      * command, also those of the log after a restart.
      */
     private static StateMachine withoutProxy(StateMachine machine) {
+        if (machine instanceof MachineOnDisk onDisk && MachineOnDisk.unwrap(onDisk) instanceof Advised) {
+            return onDisk.with(withoutProxy(MachineOnDisk.unwrap(onDisk)));
+        }
         if (!(machine instanceof Advised proxy)) {
             return machine;
         }

@@ -14,6 +14,7 @@ import io.concordat.engine.internal.diagnosis.WriteComparison.Call;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Write;
 import io.concordat.engine.internal.execution.SkipsTime;
 import io.concordat.engine.internal.store.StoreState;
+import io.concordat.runtime.internal.MachineOnDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashSet;
@@ -96,7 +97,7 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
         }
         opening = false;
         if (formats != null) {
-            formats.opened(machine, maps);
+            formats.opened(MachineOnDisk.unwrap(machine), maps);
         }
     }
 

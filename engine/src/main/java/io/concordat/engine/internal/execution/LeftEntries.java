@@ -3,12 +3,21 @@ package io.concordat.engine.internal.execution;
 import io.concordat.api.KeyRange;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
+import java.util.Map;
 import java.util.SortedSet;
 
 /** Warns of entries in the keyed state that a machine may expect in its store. Nothing moves them but its commands. */
 final class LeftEntries {
-    private static final String CURE =
-            " Move them by commands: see \"Move an existing state\" in docs/use/durable-state.md.";
+    static final String BY_HAND = "\"Move entries by hand\" in docs/use/durable-state.md";
+
+    private static final String CURE = " Unless the machine reads both places, reconcile them with what it has written"
+            + " since: see " + BY_HAND + ".";
+
+    private static final Map<Character, String> PARTS = Map.of(
+            'r', "the request ids",
+            'q', "the expiry queue of the request ids",
+            'm', "the outbox",
+            'n', "the message counter of the outbox");
 
     private LeftEntries() {}
 
@@ -35,10 +44,28 @@ final class LeftEntries {
         }
     }
 
-    /** The scopes of maps and timers are a length and a name. */
+    /** Called in the trial of a group's first version with a store. */
+    static void warnBeforeUpgrade(MachineCalls calls, View keyed, SortedSet<Bytes> scopes) {
+        for (Bytes scope : scopes) {
+            long left = keyed.count(KeyRange.prefix(scope));
+            if (left > 0) {
+                calls.warn("The proposed version opens " + name(scope) + " in its durable store, and would leave "
+                        + left + " entries in the heap. Before that upgrade, you can host the machine with"
+                        + " RocksDbStores.onDisk instead, which moves them: see \"Move an existing state\" in"
+                        + " docs/use/durable-state.md.");
+            }
+        }
+    }
+
+    /** The scopes of maps and timers are a length and a name. {@code PartScope} puts two bytes before these. */
     private static String name(Bytes scope) {
+        String part = scope.length() > 1 && scope.get(0) == (byte) 128 ? PARTS.get((char) scope.get(1)) : null;
+        if (part != null) {
+            return scope.length() == 2 ? part : part + " " + name(scope.slice(2, scope.length() - 2));
+        }
         return scope.length() > 1 && (scope.get(0) & 0x7f) == scope.length() - 1
-                ? "'" + scope.slice(1, scope.length() - 1).toUtf8() + "'"
+                ? (scope.get(0) < 0 ? "the timers '" : "'")
+                        + scope.slice(1, scope.length() - 1).toUtf8() + "'"
                 : "the scope " + scope.toHex();
     }
 }

@@ -6,9 +6,8 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.store.StoreState;
+import io.concordat.engine.internal.store.StoreUse;
 import io.concordat.runtime.internal.OpenOutboxes;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,7 @@ final class MachineOpener {
     private final MachineCalls calls;
     private final MerkleState state;
     private final @Nullable StoreState store;
-    private SortedSet<Bytes> scopesInStore = new TreeSet<>();
+    private StoreUse storeUse = new StoreUse();
     private OpenOutboxes outboxes = new OpenOutboxes();
     private long writes;
     private boolean skipping;
@@ -100,7 +99,7 @@ final class MachineOpener {
                 if (store == null) {
                     open.run();
                 } else {
-                    scopesInStore = store.opening(stored -> new GuardedState(stored, () -> true, calls, machine), open);
+                    storeUse = store.opening(stored -> new GuardedState(stored, () -> true, calls, machine), open);
                 }
                 return true;
             });
@@ -110,10 +109,39 @@ final class MachineOpener {
         }
     }
 
+    /** Whether the machine that was opened last is hosted with {@code onDisk}. */
+    boolean isOnDisk() {
+        return storeUse.move() != null;
+    }
+
+    /** Throws {@link MachineFailure} unless the machine that was opened last can run under that engine revision. */
+    void checkRevision(int revision) {
+        calls.reading("open", () -> {
+            MoveRules.checkRevision(storeUse.move(), revision);
+            return true;
+        });
+    }
+
+    /** Throws {@link MachineFailure} unless the machine that was opened last can take over from an earlier version. */
+    void checkSuccessor() {
+        calls.reading("open", () -> {
+            MoveRules.checkSuccessor(storeUse.move(), state.scoped(SCOPE), StoreRecord.read(state) != null);
+            return true;
+        });
+    }
+
     /** For the machine that was opened last, on the state at {@code index}. */
     void warnOfLeftEntries(long index) {
-        if (store != null) {
-            LeftEntries.warn(calls, state.scoped(SCOPE), scopesInStore, index > 0 && StoreRecord.read(state) == null);
+        if (store != null && !isOnDisk()) {
+            LeftEntries.warn(
+                    calls, state.scoped(SCOPE), storeUse.scopes(), index > 0 && StoreRecord.read(state) == null);
+        }
+    }
+
+    /** For the trial of a version, while {@code onDisk} is still a choice. */
+    void warnBeforeFirstStore() {
+        if (!isOnDisk() && StoreRecord.read(state) == null) {
+            LeftEntries.warnBeforeUpgrade(calls, state.scoped(SCOPE), storeUse.scopes());
         }
     }
 

@@ -5,6 +5,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.store.StoreState;
+import io.concordat.runtime.internal.MachineOnDisk;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,12 @@ public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls,
     /** Throws {@link MachineFailure} if there is no machine or no version. */
     public static String version(String group, Supplier<StateMachine> machines) {
         MachineCalls calls = new MachineCalls(group);
-        StateMachine machine = new MachineSource(machines, calls, false).create();
+        MachineSource source = new MachineSource(machines, calls, false);
+        StateMachine machine = source.create();
+        if (machine instanceof MachineOnDisk && source.isOneObject()) {
+            String why = "host the supplier that onDisk returns: a single machine cannot be tried before an upgrade";
+            throw new MachineFailure(group, "its supplier", new IllegalArgumentException(why));
+        }
         String version = calls.reading("version", machine::version);
         if (version.length() > MAX_VERSION) {
             String why = "it has " + version.length() + " characters; at most " + MAX_VERSION + " are allowed";
@@ -71,8 +77,12 @@ public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls,
      * Opens a machine that is thrown away, and that reads {@code store} while the group's machine may write it. Throws
      * {@link MachineFailure}.
      */
-    public void tryOpen(FrozenState keyed, StoreState store) {
-        new MachineOpener(this, new MerkleState(keyed), store).open(create(), true);
+    public void tryOpen(FrozenState keyed, StoreState store, int revision) {
+        MachineOpener opener = new MachineOpener(this, new MerkleState(keyed), store);
+        opener.open(create(), true);
+        opener.checkRevision(revision);
+        opener.checkSuccessor();
+        opener.warnBeforeFirstStore();
     }
 
     StateMachine create() {

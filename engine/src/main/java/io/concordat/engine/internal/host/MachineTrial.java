@@ -239,7 +239,7 @@ final class MachineTrial {
             // A store has one working state, so a second machine is opened only on one that can refuse its writes.
             StoreState keyed = StoreState.of(store);
             if (keyed != null && changed && !machines.isOneObject()) {
-                machines.tryOpen(frozen.view(), keyed);
+                machines.tryOpen(frozen.view(), keyed, next.revision());
             }
         } else if (!changed && machines.isOneObject()) {
             // A machine that was passed as one object must not be opened while it runs.

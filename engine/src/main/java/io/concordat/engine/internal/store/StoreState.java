@@ -8,12 +8,11 @@ import io.concordat.api.KeyedStore;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.runtime.internal.BatchedState;
+import io.concordat.runtime.internal.MoveTarget;
 import io.concordat.runtime.internal.ScopedView.ScopedState;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The working state of a {@link KeyedStore}. It outlasts its databases, each of which begins as a copy of a checkpoint.
  * Thread-safe. After a failure of the database, every access throws {@link java.io.UncheckedIOException}.
  */
-public final class StoreState implements BatchedState {
+public final class StoreState implements BatchedState, MoveTarget {
 
     /** By thread, because the trial of a new version opens its machine while the old one runs. */
     private final Map<Thread, Opening> openings = new ConcurrentHashMap<>();
@@ -40,7 +39,7 @@ public final class StoreState implements BatchedState {
 
     private boolean reverted;
 
-    private record Opening(KeyedState watched, SortedSet<Bytes> scopes) {}
+    private record Opening(KeyedState watched, StoreUse use) {}
 
     /** Opens the copy of a checkpoint. */
     public interface Replacement {
@@ -102,18 +101,25 @@ public final class StoreState implements BatchedState {
      * Runs a machine's {@code open}, which must not write, because members open machines at different indexes.
      *
      * @param watch wraps the state from which the machine's maps get their scopes
-     * @return the prefixes of those scopes
      */
-    public SortedSet<Bytes> opening(UnaryOperator<KeyedState> watch, Runnable open) {
+    public StoreUse opening(UnaryOperator<KeyedState> watch, Runnable open) {
         Thread thread = Thread.currentThread();
         Opening outer = openings.get(thread);
-        Opening base = outer == null ? new Opening(new ScopedState(this, Bytes.EMPTY), new TreeSet<>()) : outer;
-        openings.put(thread, new Opening(watch.apply(base.watched()), base.scopes()));
+        Opening base = outer == null ? new Opening(new ScopedState(this, Bytes.EMPTY), new StoreUse()) : outer;
+        openings.put(thread, new Opening(watch.apply(base.watched()), base.use()));
         try {
             open.run();
-            return base.scopes();
+            return base.use();
         } finally {
             openings.compute(thread, (same, inner) -> outer);
+        }
+    }
+
+    @Override
+    public void opened(Opened move) {
+        Opening opening = openings.get(Thread.currentThread());
+        if (opening != null) {
+            opening.use().move = move;
         }
     }
 
@@ -123,7 +129,7 @@ public final class StoreState implements BatchedState {
         if (opening == null) {
             return new StoreScope(this, prefix);
         }
-        opening.scopes().add(prefix);
+        opening.use().scopes.add(prefix);
         return opening.watched().scoped(prefix);
     }
 
