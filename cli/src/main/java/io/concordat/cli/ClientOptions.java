@@ -71,6 +71,11 @@ public final class ClientOptions {
         return group == null ? "main" : group;
     }
 
+    /** Takes the place of {@code main} if no group was named. */
+    public void defaultGroup(String name) {
+        group = group == null ? name : group;
+    }
+
     /** The group that was named, or else all groups of {@code facts}. */
     public List<String> groups(ClusterFile facts) {
         return group == null

@@ -32,6 +32,7 @@ import io.concordat.cli.internal.DoubtfulArguments;
 import io.concordat.cli.internal.HelpLayout;
 import io.concordat.cli.internal.PathArguments;
 import io.concordat.cli.internal.StandardOutput;
+import io.concordat.cli.internal.call.CallCommand;
 import io.concordat.cli.lock.LockCommands;
 import io.concordat.cli.proof.EvidenceCommand;
 import io.concordat.cli.proof.VerifyCommand;
@@ -267,6 +268,7 @@ public final class Main implements Runnable {
         all.put("restore", RestoreCommand.class);
         all.put("recover", RecoverCommand.class);
         all.put("session", SessionCommand.class);
+        all.put("call", CallCommand.class);
         all.put("counter", CounterCommands.class);
         all.put("limit", LimitCommands.class);
         all.put("lock", LockCommands.class);

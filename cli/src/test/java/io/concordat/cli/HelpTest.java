@@ -88,7 +88,7 @@ class HelpTest {
                 return;
             }
             assertThat(line.getCommandSpec().findOption("-o")).as(name + " -o").isNotNull();
-            boolean client = name.startsWith("counter") || name.matches("status|health|bench|lock.*");
+            boolean client = name.startsWith("counter") || name.matches("status|health|bench|call|lock.*");
             for (String option : List.of("--cluster", "--group", "--timeout")) {
                 if (client) {
                     assertThat(line.getCommandSpec().findOption(option))

@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedWithParams;
 import com.fasterxml.jackson.databind.introspect.DefaultAccessorNamingStrategy;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import io.concordat.records.internal.version.MachineVersion;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import io.concordat.records.internal.version.MachineVersion;
 import java.io.IOException;
 
 /** Refuses the classes and the enum constants that a version lacks, as values and as the keys of maps. */

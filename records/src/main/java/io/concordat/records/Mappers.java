@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.util.LookupCache;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import io.concordat.records.internal.version.MachineVersion;
 import java.util.Locale;
 
 /** Configures Jackson. This package uses what Jackson 2.14 offers, because the host program chooses the version. */

@@ -6,6 +6,7 @@ import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.TypedStateMachine;
+import io.concordat.records.internal.version.MachineVersion;
 import java.lang.invoke.MethodType;
 import java.util.HashMap;
 import java.util.List;

@@ -19,6 +19,7 @@ import io.concordat.records.OrdinaryRecords.Wrapper;
 import io.concordat.records.RandomValues.Extra;
 import io.concordat.records.internal.cbor.CborOutput;
 import io.concordat.records.internal.quick.QuickCodec;
+import io.concordat.records.internal.version.MachineVersion;
 import io.concordat.runtime.internal.OldRevisionCall;
 import java.math.BigDecimal;
 import java.math.BigInteger;

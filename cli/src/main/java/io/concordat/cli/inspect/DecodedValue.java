@@ -15,23 +15,34 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns an object of a user's classes into a value for {@link Json}, with ids and times as the program prints them. */
-final class DecodedValue {
+public final class DecodedValue {
+    private final boolean isReply;
     private int items;
 
-    private DecodedValue() {}
+    private DecodedValue(boolean isReply) {
+        this.isReply = isReply;
+    }
 
     /** Throws if the object exceeds the limits of {@link ShownBytes}, or hides its content. */
     static @Nullable Object of(@Nullable Object value) throws IOException, IllegalAccessException {
-        return new DecodedValue().item(value, 0);
+        return new DecodedValue(false).item(value, 0);
+    }
+
+    /** Without limits on items and depth, because the caller needs the whole reply, and the codec has bounded it. */
+    public static @Nullable Object ofReply(@Nullable Object reply) throws IOException, IllegalAccessException {
+        return new DecodedValue(true).item(reply, 0);
     }
 
     private @Nullable Object item(@Nullable Object value, int depth) throws IOException, IllegalAccessException {
         items++;
-        ShownBytes.require(items <= ShownBytes.MAX_ITEMS && depth <= ShownBytes.MAX_DEPTH);
+        ShownBytes.require(isReply || (items <= ShownBytes.MAX_ITEMS && depth <= ShownBytes.MAX_DEPTH));
         if (value == null || value instanceof Boolean) {
             return value;
         } else if (value instanceof Enum<?> constant) {
@@ -42,6 +53,12 @@ final class DecodedValue {
             return ShownFields.of(value);
         } else if (value instanceof Optional<?> optional) {
             return item(optional.orElse(null), depth + 1);
+        } else if (isReply && value instanceof OptionalInt number) {
+            return item(number.stream().boxed().findAny(), depth);
+        } else if (isReply && value instanceof OptionalLong number) {
+            return item(number.stream().boxed().findAny(), depth);
+        } else if (isReply && value instanceof OptionalDouble number) {
+            return item(number.stream().boxed().findAny(), depth);
         } else if (value instanceof Collection<?> collection) {
             return array(collection.toArray(), depth);
         } else if (value.getClass().isArray()) {

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The user's state machines, for the commands that execute a stored log. */
+/** The user's state machines, for the commands that need their code. */
 public final class MachineOptions {
     @Option(
             names = "--classpath",
@@ -47,8 +47,8 @@ public final class MachineOptions {
         return load(null);
     }
 
-    /** With a {@code store}, a constructor may also take that. */
-    public SortedMap<String, Supplier<StateMachine>> load(@Nullable Supplier<RocksDbStore> store) {
+    /** With a {@code store}, a constructor may also take that. It gets null if it needs another class of store. */
+    public SortedMap<String, Supplier<StateMachine>> load(@Nullable Supplier<? extends KeyedStore> store) {
         SortedMap<String, Supplier<StateMachine>> all = new TreeMap<>();
         for (String machine : machines) {
             int at = machine.indexOf('=');
@@ -82,7 +82,11 @@ public final class MachineOptions {
                 .orElseThrow(() -> new NoSuchMethodException(type.getName() + (withVersion ? "(String)" : "()")));
     }
 
-    private static Supplier<StateMachine> supplier(String name, @Nullable Supplier<RocksDbStore> store) {
+    private static @Nullable KeyedStore orNull(KeyedStore store, Class<?> parameter) {
+        return parameter.isInstance(store) ? store : null;
+    }
+
+    private static Supplier<StateMachine> supplier(String name, @Nullable Supplier<? extends KeyedStore> store) {
         String[] classAndVersion = name.split(":", 2);
         Constructor<?> constructor;
         try {
@@ -106,7 +110,9 @@ public final class MachineOptions {
         return () -> {
             try {
                 return (StateMachine) constructor.newInstance(Arrays.stream(constructor.getParameterTypes())
-                        .map(parameter -> store == null || parameter == String.class ? classAndVersion[1] : store.get())
+                        .map(parameter -> store == null || parameter == String.class
+                                ? classAndVersion[1]
+                                : orNull(store.get(), parameter))
                         .toArray());
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("the constructor of " + name + " has failed", e);

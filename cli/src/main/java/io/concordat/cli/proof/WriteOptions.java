@@ -44,6 +44,10 @@ public final class WriteOptions {
 
     private @Nullable OutputFile opened;
 
+    public boolean wantsReceipt() {
+        return file != null;
+    }
+
     /** Connects, and fails when there could be no receipt afterwards although one is asked for. */
     public ClusterConnection connect() {
         if (file != null && opened == null) {

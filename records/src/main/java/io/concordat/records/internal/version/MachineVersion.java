@@ -1,9 +1,11 @@
-package io.concordat.records;
+package io.concordat.records.internal.version;
 
+import io.concordat.records.Since;
 import java.lang.reflect.AnnotatedElement;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,28 +13,40 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name null for a codec that has all of them
  */
-record MachineVersion(@Nullable String name) {
-    static final MachineVersion NEWEST = new MachineVersion(null);
+public record MachineVersion(@Nullable String name) {
+    public static final MachineVersion NEWEST = new MachineVersion(null);
 
     private static final String BETWEEN_DIGITS_AND_OTHERS = "(?<=\\d)(?=\\D)|(?<=\\D)(?=\\d)";
     private static final Comparator<String> PARTS = (a, b) ->
             a.matches("\\d+") && b.matches("\\d+") ? new BigInteger(a).compareTo(new BigInteger(b)) : a.compareTo(b);
 
-    boolean lacks(AnnotatedElement part) {
+    public boolean lacks(AnnotatedElement part) {
         Since since = part.getAnnotation(Since.class);
         return name != null && since != null && Arrays.compare(parts(name), parts(since.value()), PARTS) < 0;
+    }
+
+    /** The cases of a sealed type in this version, through all levels. Any other type is its own only case. */
+    public Stream<Class<?>> casesOf(Class<?> type) {
+        if (lacks(type)) {
+            return Stream.of();
+        }
+        return type.isSealed() && !type.isEnum()
+                ? Arrays.stream(type.getPermittedSubclasses())
+                        .flatMap(this::casesOf)
+                        .distinct()
+                : Stream.of(type);
     }
 
     private static String[] parts(String version) {
         return version.split(BETWEEN_DIGITS_AND_OTHERS, -1);
     }
 
-    boolean lacksComponent(Class<?> record, String component) {
+    public boolean lacksComponent(Class<?> record, String component) {
         return Arrays.stream(record.getRecordComponents())
                 .anyMatch(each -> each.getName().equals(component) && lacks(each));
     }
 
-    boolean lacksConstant(Enum<?> constant) {
+    public boolean lacksConstant(Enum<?> constant) {
         try {
             return lacks(constant.getDeclaringClass().getField(constant.name()));
         } catch (NoSuchFieldException e) {
@@ -40,7 +54,7 @@ record MachineVersion(@Nullable String name) {
         }
     }
 
-    boolean lacksPartOfEnum(Class<?> type) {
+    public boolean lacksPartOfEnum(Class<?> type) {
         return lacks(type) || Arrays.stream(type.getFields()).anyMatch(this::lacks);
     }
 }

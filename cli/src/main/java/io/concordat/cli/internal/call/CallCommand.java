@@ -1,0 +1,135 @@
+package io.concordat.cli.internal.call;
+
+import io.concordat.api.Outcome;
+import io.concordat.api.StateMachine;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.MachineOfType;
+import io.concordat.change.internal.MachineVersions;
+import io.concordat.cli.ClientOptions;
+import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.MachineOptions;
+import io.concordat.cli.proof.WriteOptions;
+import io.concordat.node.Json;
+import io.concordat.remote.ClusterConnection;
+import io.concordat.simulation.internal.machines.SimulatedKeyedStore;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Sends one request to a user's machine. */
+@Command(
+        name = "call",
+        description = {
+            "Send one request to your own state machine, and print its reply as JSON.",
+            "",
+            "The machine must extend RecordMachine. Without a request, list the requests and their forms. The group is"
+                    + " that of --machine; with --type, name it with --group."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  concordat call --classpath bank.jar --machine ledger=bank.Ledger",
+            "  concordat call Balance '{\"account\":\"ann\"}' --classpath bank.jar --machine ledger=bank.Ledger"
+        })
+public final class CallCommand implements Callable<Integer> {
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "REQUEST",
+            description = "The simple name of the request's record.")
+    private @Nullable String request;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "JSON",
+            description = "Its components, as one JSON object (default {}).")
+    private String fields = "{}";
+
+    @Mixin
+    private final MachineOptions machines = new MachineOptions();
+
+    @Mixin
+    private final WriteOptions options = new WriteOptions();
+
+    @Override
+    public Integer call() {
+        CalledMachine<?> machine = CalledMachine.of(chooseMachine());
+        if (request == null) {
+            options.output.list(machine.describeRequests());
+        } else if (machine.isQuery(request)) {
+            query(machine, machine.encode(request, fields));
+        } else {
+            submit(machine, machine.encode(request, fields));
+        }
+        return 0;
+    }
+
+    /** Also chooses its group. Of several versions, the last one counts. */
+    private StateMachine chooseMachine() {
+        // Only the codecs are needed, so a constructor that takes a store gets an empty one in memory.
+        SortedMap<String, Supplier<StateMachine>> named = machines.load(SimulatedKeyedStore::new);
+        if (named.isEmpty()) {
+            throw CommandFailed.usage("no state machine is named", "--machine GROUP=CLASS --classpath JARS");
+        }
+        List<String> types = named.entrySet().stream()
+                .filter(each -> MachineOfType.isType(each.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (named.size() == 1 && types.isEmpty()) {
+            options.target.defaultGroup(named.firstKey());
+        }
+        String group = options.target.group();
+        Supplier<StateMachine> chosen =
+                named.get(types.size() == 1 && !named.containsKey(group) ? types.get(0) : group);
+        if (chosen == null) {
+            throw CommandFailed.usage(
+                    "no --machine is for the group " + group,
+                    "--group with the group of a --machine, or with one --type");
+        }
+        List<Supplier<StateMachine>> versions = MachineVersions.of(chosen);
+        return versions.get(versions.size() - 1).get();
+    }
+
+    private void query(CalledMachine<?> machine, Bytes query) {
+        if (options.wantsReceipt()) {
+            throw CommandFailed.usage(request + " is a query, which has no receipt", "--receipt only with a command");
+        }
+        ClientOptions target = options.target;
+        try (ClusterConnection connection = target.connect()) {
+            Bytes answer = ClientOptions.awaitRead(
+                    target.reader(connection, 0).query(query).thenApply(Outcome::orThrow), target.timeout());
+            print(machine.decode(query, answer));
+        }
+    }
+
+    private void submit(CalledMachine<?> machine, Bytes command) {
+        try (ClusterConnection connection = options.connect()) {
+            // A failure is thrown outside the session, so that the session is closed.
+            options.target
+                    .inSession(connection, (session, link) -> {
+                        Outcome outcome = ClientOptions.await(link.submit(command), options.target.timeout());
+                        if (outcome instanceof Outcome.Reply) {
+                            try {
+                                print(machine.decode(command, outcome.orThrow()));
+                            } finally {
+                                options.saveReceipt(connection, session.id());
+                            }
+                        }
+                        return outcome;
+                    })
+                    .orThrow();
+        }
+    }
+
+    private void print(@Nullable Object reply) {
+        options.output.line(Collections.singletonMap("reply", reply), reply == null ? "null" : Json.of(reply));
+    }
+}

@@ -1,0 +1,139 @@
+package io.concordat.cli.internal.call;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.type.LogicalType;
+import io.concordat.bytes.Bytes;
+import io.concordat.cli.CommandFailed;
+import io.concordat.records.internal.version.MachineVersion;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads the requests of one version from JSON. It guesses nothing, because a command cannot be taken back. */
+final class JsonRequests {
+    private final MachineVersion version;
+    private final RecordRules rules;
+    private final ObjectMapper mapper;
+
+    JsonRequests(MachineVersion version) {
+        this.version = version;
+        this.rules = new RecordRules(version);
+        this.mapper = JsonMapper.builder()
+                .annotationIntrospector(rules)
+                .addModule(new JsonValues())
+                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .enable(
+                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                        DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+                .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS, MapperFeature.USE_GETTERS_AS_SETTERS)
+                .withCoercionConfigDefaults(all -> all.setCoercion(CoercionInputShape.EmptyString, CoercionAction.Fail))
+                .withCoercionConfig(
+                        LogicalType.Textual, text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                                .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
+                                .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
+                .build();
+    }
+
+    Object read(Class<?> type, String json) {
+        try (JsonParser parser = new CheckedNumbers(mapper.createParser(json))) {
+            Object request = mapper.readValue(parser, type);
+            if (request == null || parser.nextToken() != null) {
+                throw refusal(type, "the JSON must be exactly one request");
+            }
+            return request;
+        } catch (JsonMappingException e) {
+            String path = e.getPath().stream()
+                    .map(step -> step.getFieldName() == null ? "[" + step.getIndex() + "]" : "." + step.getFieldName())
+                    .collect(Collectors.joining());
+            throw refusal(type, (path.isEmpty() ? "" : "field " + path.replaceFirst("^\\.", "") + ": ") + reason(e));
+        } catch (IOException e) {
+            throw refusal(
+                    type,
+                    "the JSON is malformed: "
+                            + (e instanceof JsonProcessingException syntax ? firstClause(syntax) : e.getMessage()));
+        }
+    }
+
+    CommandFailed refusal(Class<?> type, String reason) {
+        return CommandFailed.usage(type.getSimpleName() + " was not sent: " + reason, form(type));
+    }
+
+    /** Jackson's own messages advise a programmer on its settings. */
+    private static String reason(JsonMappingException e) {
+        if (e instanceof UnrecognizedPropertyException) {
+            return "there is no such field";
+        } else if (e instanceof ValueInstantiationException) {
+            return "the constructor threw " + e.getCause();
+        } else if (e instanceof InvalidTypeIdException unknown) {
+            return "there is no case " + unknown.getTypeId();
+        } else if (e instanceof MismatchedInputException) {
+            return firstClause(e).startsWith("Missing required") ? "it is missing" : "the value does not fit";
+        }
+        return firstClause(e);
+    }
+
+    private static String firstClause(JsonProcessingException e) {
+        return String.valueOf(e.getOriginalMessage())
+                .replaceFirst("(?s)(\n| \\((start marker|for \\w+ starting)|: enable `).*", "");
+    }
+
+    /** The JSON of {@code request} with types in place of values. */
+    String form(Class<?> request) {
+        return form(mapper.constructType(request), new HashSet<>());
+    }
+
+    /** Each of the user's types is spelled out once, which also ends a recursion. */
+    private String form(JavaType type, Set<Class<?>> shown) {
+        Class<?> raw = type.getRawClass();
+        JavaType optional = JsonValues.contentOfOptional(type);
+        if (optional != null) {
+            return form(optional, shown) + "|null";
+        } else if (raw == Bytes.class || raw == byte[].class) {
+            return "String|{\"hex\":String}";
+        } else if (type.isMapLikeType()) {
+            return "{" + form(type.getKeyType(), shown) + ":" + form(type.getContentType(), shown) + ",...}";
+        } else if (type.isContainerType()) {
+            return "[" + form(type.getContentType(), shown) + ",...]";
+        } else if (raw.isEnum()) {
+            return Stream.of(raw.getEnumConstants())
+                    .filter(constant -> !version.lacksConstant((Enum<?>) constant))
+                    .map(constant -> mapper.valueToTree(constant).toString())
+                    .collect(Collectors.joining("|"));
+        } else if (raw.getModule().isNamed() || !shown.add(raw)) {
+            return raw.getSimpleName();
+        } else if (RecordRules.hasCases(raw)) {
+            return version.casesOf(raw)
+                    .map(each -> "{\"" + each.getSimpleName() + "\":" + form(mapper.constructType(each), shown) + "}")
+                    .collect(Collectors.joining("|"));
+        }
+        AnnotatedMember substitute =
+                mapper.getSerializationConfig().introspect(type).findJsonValueAccessor();
+        if (substitute != null) {
+            return form(substitute.getType(), shown);
+        }
+        return mapper.getDeserializationConfig().introspect(type).findProperties().stream()
+                .filter(BeanPropertyDefinition::couldDeserialize)
+                .filter(field -> !rules.isLater(field.getPrimaryMember()))
+                .map(field -> '"' + field.getName() + "\":" + form(field.getPrimaryType(), shown))
+                .collect(Collectors.joining(",", "{", "}"));
+    }
+}

@@ -1,0 +1,107 @@
+package io.concordat.cli.internal.call;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
+import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import io.concordat.records.internal.version.MachineVersion;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Tells Jackson the cases of sealed types, and the components that a request needs in one version. */
+final class RecordRules extends JacksonAnnotationIntrospector {
+    private static final long serialVersionUID = 1L;
+
+    private final transient MachineVersion version;
+
+    RecordRules(MachineVersion version) {
+        this.version = version;
+    }
+
+    /** The user's classes are on the class path. The JDK seals some of its own, such as {@code ZoneId}. */
+    static boolean hasCases(Class<?> type) {
+        return type.isSealed() && !type.isEnum() && !type.getModule().isNamed();
+    }
+
+    /** A case is written as in a reply: <code>{"Name": {...}}</code>. A record that stands for itself needs no name. */
+    @Override
+    public @Nullable TypeResolverBuilder<?> findTypeResolver(
+            MapperConfig<?> config, AnnotatedClass type, JavaType base) {
+        if (hasCases(type.getRawType())) {
+            return new StdTypeResolverBuilder()
+                    .init(JsonTypeInfo.Id.NAME, null)
+                    .inclusion(JsonTypeInfo.As.WRAPPER_OBJECT);
+        }
+        return base.isRecordType() ? null : super.findTypeResolver(config, type, base);
+    }
+
+    @Override
+    public @Nullable List<NamedType> findSubtypes(Annotated type) {
+        return hasCases(type.getRawType())
+                ? version.casesOf(type.getRawType())
+                        .map(each -> new NamedType(each, each.getSimpleName()))
+                        .toList()
+                : super.findSubtypes(type);
+    }
+
+    /** That annotation is meant for old bytes. Here it would hide a misspelled field. */
+    @Override
+    public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
+        return JsonIgnoreProperties.Value.empty();
+    }
+
+    @Override
+    public Boolean hasRequiredMarker(AnnotatedMember member) {
+        return member instanceof AnnotatedParameter
+                && !isLater(member)
+                && JsonValues.contentOfOptional(member.getType()) == null;
+    }
+
+    /** Whether this is the constructor's parameter for a component that only a later version has. */
+    boolean isLater(Annotated annotated) {
+        if (!(annotated instanceof AnnotatedParameter parameter)
+                || !parameter.getDeclaringClass().isRecord()) {
+            return false;
+        }
+        RecordComponent[] components = parameter.getDeclaringClass().getRecordComponents();
+        return parameter.getOwner().getParameterCount() == components.length
+                && version.lacks(components[parameter.getIndex()]);
+    }
+
+    @Override
+    public @Nullable Object findDeserializer(Annotated annotated) {
+        if (!isLater(annotated)) {
+            return super.findDeserializer(annotated);
+        }
+        return new JsonDeserializer<Object>() {
+            @Override
+            public Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+                throw JsonMappingException.from(parser, "version " + version.name() + " does not have this field");
+            }
+
+            @Override
+            public @Nullable Object getNullValue(DeserializationContext context) throws JsonMappingException {
+                Class<?> type = annotated.getRawType();
+                return type.isPrimitive()
+                        ? ClassUtil.defaultValue(type)
+                        : context.findContextualValueDeserializer(annotated.getType(), null)
+                                .getAbsentValue(context);
+            }
+        };
+    }
+}

@@ -1,0 +1,274 @@
+package io.concordat.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.Concordat;
+import io.concordat.api.Codec;
+import io.concordat.api.Command;
+import io.concordat.api.KeyedState;
+import io.concordat.api.KeyedStore;
+import io.concordat.api.Node;
+import io.concordat.api.Query;
+import io.concordat.api.StateMap;
+import io.concordat.bytes.Bytes;
+import io.concordat.error.ErrorCode;
+import io.concordat.node.PortAllocator;
+import io.concordat.records.RecordCodec;
+import io.concordat.records.RecordMachine;
+import io.concordat.records.Since;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Calls a user's machine from the command line. */
+@Tag("slow")
+@SuppressWarnings("NullAway.Init")
+class CallTest {
+    private static final String SHOP = Shop.class.getName();
+
+    @TempDir
+    static Path directory;
+
+    private static Node node;
+
+    enum Size {
+        S,
+        M
+    }
+
+    sealed interface Payment {
+        record Card(String number) implements Payment {}
+
+        record Split(List<Payment> parts) implements Payment {}
+    }
+
+    record Order(UUID id, Instant at, Optional<Size> size, OptionalInt row, Payment payment) {}
+
+    record Parcel(Bytes label, Bytes code, double weight, Map<LocalDate, BigDecimal> prices) {}
+
+    sealed interface Request {
+        Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
+
+        record Add(String item, long count, @Since("2") int priority) implements Request, Command.Returning<Long> {
+            public Add {
+                Objects.requireNonNull(item, "an item needs a name");
+            }
+        }
+
+        record Stock(String item) implements Request, Query.Returning<Optional<Long>> {}
+
+        record Place(Order order) implements Request, Command.Returning<List<Order>> {}
+
+        record Weigh(Parcel parcel) implements Request, Query.Returning<Parcel> {}
+
+        record Tune(byte level) implements Request, Command.Returning<Void> {}
+
+        @Since("2")
+        record Close() implements Request, Command.Returning<Void> {}
+    }
+
+    static class Shop extends RecordMachine<Request> {
+        private final String version;
+
+        Shop() {
+            this("1");
+        }
+
+        Shop(String version) {
+            super(Request.CODEC);
+            this.version = version;
+        }
+
+        @Override
+        public String version() {
+            return version;
+        }
+
+        @Override
+        protected void open(KeyedState state, Handlers on) {
+            StateMap<Long> stock = new StateMap<>(state, "stock", RecordCodec.of(Long.class));
+            on.command(Request.Add.class, (add, context) -> {
+                long sum = Math.addExact(stock.getOrDefault(add.item(), 0L), add.count());
+                stock.put(add.item(), sum);
+                return sum;
+            });
+            on.query(Request.Stock.class, (query, context) -> Optional.ofNullable(stock.get(query.item())));
+            on.command(Request.Place.class, (place, context) -> List.of(place.order()));
+            on.query(Request.Weigh.class, (weigh, context) -> weigh.parcel());
+            on.voidCommand(Request.Tune.class, (tune, context) -> stock.put("level", (long) tune.level()));
+        }
+    }
+
+    static final class StoredShop extends Shop {
+        StoredShop(KeyedStore store) {
+            Objects.requireNonNull(store.state());
+        }
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        init("running");
+        node = Concordat.node(directory.resolve("running/node-1"))
+                .host("shop", Shop::new)
+                .start();
+    }
+
+    private static void init(String name) {
+        Ran.concordat(
+                        "init",
+                        directory.resolve(name).toString(),
+                        "--nodes=1",
+                        "--group=shop",
+                        "--base-port=" + PortAllocator.freeRun(10))
+                .exits(0);
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @Test
+    void commandsAndQueriesPrintTheirReplies() {
+        assertThat(reply("Stock", "{'item':'tea'}")).isEqualTo("null");
+        assertThat(reply("Add", "{'item':'tea','count':9223372036854775807}")).isEqualTo("9223372036854775807");
+        assertThat(call(SHOP, "Add", "{'item':'tea','count':1}")
+                        .exits(ErrorCode.FAILED.exit())
+                        .err())
+                .contains("FAILED");
+        assertThat(reply("Stock", "{'item':'tea'}", "-ojson")).isEqualTo("{'reply':9223372036854775807}");
+        assertThat(reply("Tune", "{'level':1}", "-ojson")).isEqualTo("{'reply':null}");
+    }
+
+    @Test
+    void valuesAreReadAsTheyArePrinted() {
+        String order = "{'id':'00000000-0000-0000-0000-000000000007','at':'2020-01-02T03:04:05Z','size':null,'row':3,"
+                + "'payment':{'Split':{'parts':[{'Card':{'number':''}}]}}}";
+        assertThat(reply("Place", "{'order':" + order + "}")).isEqualTo("[" + order + "]");
+        assertThat(reply("Place", "{'order':" + order.replace("'size':null,", "") + "}"))
+                .isEqualTo("[" + order + "]");
+        String parcel = "{'label':'tea','code':{'hex':'00ff'},'weight':0.123456789,'prices':{'2020-01-02':1.50}}";
+        assertThat(reply("Weigh", "{'parcel':" + parcel + "}")).isEqualTo(parcel);
+        assertThat(reply(
+                        "Weigh",
+                        "{'parcel':" + parcel.replace("0.123456789", "2").replace("1.50", "3") + "}"))
+                .contains("'weight':2.0");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "Add | {'item':'a'} | field count: it is missing",
+                "Add | {'count':1} | field item: it is missing",
+                "Add | {'item':'a','count':1,'cuont':1} | field cuont: there is no such field",
+                "Add | {'item':'a','count':1,'priority':1} | version 1 does not have this field",
+                "Add | {'item':'a','count':1.5} | field count: the value does not fit",
+                "Add | {'item':'a','count':'1'} | field count: the value does not fit",
+                "Add | {'item':'a','count':null} | field count: the value does not fit",
+                "Add | {'item':7,'count':1} | field item: the value does not fit",
+                "Add | {'item':'a','count':9223372036854775808} | out of range",
+                "Add | {'item':null,'count':1} | an item needs a name",
+                "Add | {'item':'\\ud800','count':1} | Add was not sent",
+                "Add | {'item':'a','count':1,'count':2} | Duplicate field",
+                "Add | {'item':'a','count':1} {} | exactly one request",
+                "Add | null | exactly one request",
+                "Add | {item:a} | the JSON is malformed",
+                "Tune | {'level':200} | out of range",
+                "Weigh | {'parcel':{'weight':1e999}} | out of range",
+                "Weigh | {'parcel':{'code':{'hex':'xy'}}} | field parcel.code",
+                "Weigh | {'parcel':{'prices':{'today':1}}} | ISO 8601",
+                "Place | {'order':{'id':''}} | field order.id: the value does not fit",
+                "Place | {'order':{'at':'noon'}} | ISO 8601",
+                "Place | {'order':{'size':0}} | field order.size: the value does not fit",
+                "Place | {'order':{'payment':{'Cash':{}}}} | there is no case Cash"
+            })
+    void aWrongRequestIsRefusedWithItsFormBeforeTheClusterIsAsked(String request, String json, String reason) {
+        assertThat(Ran.concordat("call", request, json.replace('\'', '"'), "--machine=shop=" + SHOP)
+                        .exits(2)
+                        .err())
+                .contains(reason, "expected: {\"");
+    }
+
+    @Test
+    void withoutARequestItListsThoseOfTheVersion() {
+        assertThat(Ran.concordat("call", "--machine=shop=" + SHOP)
+                        .exits(0)
+                        .out()
+                        .replace('"', '\''))
+                .contains(
+                        "Add\tcommand\t{'item':String,'count':long}",
+                        "Stock\tquery",
+                        "'size':'S'|'M'|null",
+                        "{'Split':{'parts':[Payment,...]}}")
+                .doesNotContain("Close");
+        assertThat(call(SHOP + ":2").exits(0).out()).contains("Close", "priority");
+    }
+
+    @Test
+    void aRequestOfALaterVersionIsRefused() {
+        assertThat(call(SHOP, "Close").exits(2).err()).contains("one of Add, Place");
+        assertThat(call(SHOP + ":2", "Close").exits(ErrorCode.MALFORMED.exit()).err())
+                .contains("upgrade --dry-run");
+    }
+
+    @Test
+    void aMachineOnDiskNeedsNoStore() {
+        for (String machine : List.of(StoredShop.class.getName())) {
+            assertThat(call(machine, "Stock", "{'item':'none'}").exits(0).out()).isEqualToIgnoringNewLines("null");
+        }
+    }
+
+    @Test
+    void optionsThatDoNotFitAreRefused() {
+        assertThat(Ran.concordat("call").exits(2).err()).contains("--machine GROUP=CLASS");
+        assertThat(call(SHOP, "--group=other").exits(2).err()).contains("no --machine is for the group other");
+        assertThat(call(SHOP, "Stock", "{'item':'a'}", "--receipt=-").exits(2).err())
+                .contains("is a query");
+    }
+
+    @Test
+    void withoutAQuorumNothingIsExecuted() {
+        init("stopped");
+        Map.of("Tune", "{\"level\":1}", "Stock", "{\"item\":\"a\"}").forEach((request, json) -> Ran.concordat(
+                        "call",
+                        request,
+                        json,
+                        "--type=shops=" + SHOP,
+                        "--group=shop",
+                        "--timeout=100ms",
+                        "--cluster=" + directory.resolve("stopped"))
+                .exits(3));
+    }
+
+    private static String reply(String... words) {
+        return call(SHOP, words).exits(0).out().strip().replace('"', '\'');
+    }
+
+    private static Ran call(String machine, String... words) {
+        return Ran.concordat(Stream.concat(
+                        Stream.of(
+                                "call",
+                                "--machine=shop=" + machine,
+                                "--timeout=60s",
+                                "--cluster=" + directory.resolve("running")),
+                        Stream.of(words).map(word -> word.replace('\'', '"')))
+                .toArray(String[]::new));
+    }
+}
