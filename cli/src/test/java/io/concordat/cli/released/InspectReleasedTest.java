@@ -78,7 +78,7 @@ class InspectReleasedTest {
         assertThat(all.out()).contains("\"map\":\"limiter/limits\",\"key\":\"api\"", "\"fence\":");
         assertThat(all.out().contains("\"map\":\"etcd/history\",\"key\":\"k44\""))
                 .as("the keys of etcd, which the samples from 0.7 on lack")
-                .isEqualTo(!name.matches("0\\.[789]/.*"));
+                .isEqualTo(Sample.release(name) < 7);
         assertThat(all.err()).contains("durable store are not shown");
         assertThat(inspect("state", backup, "--group main --at 2").exits(2).err())
                 .contains("only at index");

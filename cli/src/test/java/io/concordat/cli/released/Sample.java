@@ -97,20 +97,25 @@ final class Sample implements AutoCloseable {
 
     /** That release had no limiter, no typed machines, and no groups of users in clusters. */
     boolean isFormatOne() {
-        return name.startsWith("0.1");
+        return release(name) == 1;
+    }
+
+    /** For {@code 0.10/NAME}, it is 10. */
+    static int release(String name) {
+        return Integer.parseInt(name.substring("0.".length(), name.indexOf('/')));
     }
 
     /** Durable stores and the service etcd came with release 0.3. */
     private boolean hasDiary() {
-        return !isFormatOne() && !name.startsWith("0.2");
+        return release(name) >= 3;
     }
 
     private boolean hasVisitors() {
-        return name.matches("0\\.[789]/.*");
+        return release(name) >= 7 && release(name) <= 9;
     }
 
     boolean hasEtcdUsers() {
-        return hasDiary() && !name.startsWith("0.3") && !hasVisitors();
+        return release(name) >= 4 && release(name) <= 6;
     }
 
     boolean hasTypes() {
@@ -163,6 +168,11 @@ final class Sample implements AutoCloseable {
             stores.add(visitors);
             builder.host("visitors", () -> new Visitors(visitors, fixed));
         }
+        if (release(name) >= 10) {
+            RocksDbStore parcels = new RocksDbStore(home.resolveSibling(home.getFileName() + "-parcels"));
+            stores.add(parcels);
+            builder.host("parcels", () -> new Parcels(null)).host("stored-parcels", () -> new Parcels(parcels));
+        }
         TextStore store = new TextStore(home.resolveSibling(home.getFileName() + "-store"));
         return builder.host("diary", () -> new Diary(store));
     }
@@ -198,6 +208,10 @@ final class Sample implements AutoCloseable {
     private static NodeBuilder withOwnGroups(NodeBuilder builder) {
         return builder.host("notes", Notes::new)
                 .host("main", () -> ServiceCatalog.onClassPath().mount(List.of("counter", "lock"), Limits.DEFAULTS));
+    }
+
+    List<Node> nodes() {
+        return List.copyOf(running);
     }
 
     Node firstNode() {

@@ -1,0 +1,120 @@
+package io.concordat.cli.released;
+
+import static io.concordat.cli.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.api.Node;
+import io.concordat.cli.Ran;
+import io.concordat.cli.released.Parcels.Accepted;
+import io.concordat.cli.released.Parcels.IdReused;
+import io.concordat.cli.released.Parcels.Messages;
+import io.concordat.cli.released.Parcels.Ship;
+import io.concordat.cli.released.Parcels.Unsent;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Data of release 0.10 keeps its request ids and its waiting messages, in the heap and in a store. */
+@Tag("slow")
+class StoredIdsAndOutboxTest {
+    private static final List<String> GROUPS = List.of("parcels", "stored-parcels");
+    private static final long LAST_SENT = 10;
+
+    @TempDir
+    Path directory;
+
+    @Tag("smoke")
+    @ParameterizedTest
+    @ValueSource(strings = {"0.10/raft-stopped", "0.10/pbft-killed"})
+    void aClusterAnswersRepeatsAndDeliversWhatWasWaiting(String name) throws Exception {
+        try (Sample sample = new Sample(name, directory)) {
+            sample.acceptCopies();
+            sample.startCluster();
+
+            StoredDataTest.assertEveryValue(sample);
+            assertThat(continueEachGroup(sample)).containsOnly(Sample.VALUES + 1L);
+
+            GROUPS.forEach(sample::awaitEqualStates);
+            sample.stop();
+            sample.assertVerified();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.10/alone-stopped", "0.10/alone-killed"})
+    void aGroupOfOneAnswersRepeatsAndDeliversWhatWasWaiting(String name) throws Exception {
+        try (Sample sample = new Sample(name, directory)) {
+            sample.startAlone(node -> node.set("snapshot.every-commands", "30"));
+
+            assertThat(continueEachGroup(sample)).containsOnly(Sample.VALUES + 1L);
+        }
+    }
+
+    @Test
+    void aBackupIsRestoredWithItsIdsAndMessages() throws Exception {
+        Path backup = Sample.STORED.resolve("0.10/pbft.backup");
+        Ran.json("verify", backup.toString()).exits(0);
+        try (Sample sample = new Sample("0.10/pbft", directory, backup)) {
+            assertRestored(sample);
+        }
+    }
+
+    @Test
+    void aRestoredDirectoryThatNeverRanStartsWithItsIdsAndMessages() throws Exception {
+        try (Sample sample = new Sample("0.10/raft-restored", directory)) {
+            assertRestored(sample);
+        }
+    }
+
+    private static void assertRestored(Sample sample) throws Exception {
+        sample.startCluster();
+        assertThat(continueEachGroup(sample)).allMatch(number -> number > Sample.VALUES + 1, "jumps to the floor");
+    }
+
+    /** Returns the number that each group has given to a new message. */
+    private static List<Long> continueEachGroup(Sample sample) throws Exception {
+        StoredRevisionThreeTest.assertValues(sample.firstNode());
+        List<Long> numbers = new ArrayList<>();
+        for (String group : GROUPS) {
+            assertRepeatsGetTheirFirstReplies(sample.firstNode(), group);
+            numbers.add(addAndDeliver(sample, group));
+        }
+        return numbers;
+    }
+
+    private static void assertRepeatsGetTheirFirstReplies(Node node, String group) throws Exception {
+        var parcels = node.group(group, Parcels.CODEC);
+        var repeats = LongStream.rangeClosed(1, Sample.VALUES)
+                .mapToObj(number -> parcels.submit(Parcels.sample(number)))
+                .toList();
+        for (int number = 1; number <= Sample.VALUES; number++) {
+            assertThat(repeats.get(number - 1).get())
+                    .isEqualTo(new Accepted(number, Parcels.sample(number).label()));
+        }
+        assertThat(parcels.submit(new Ship("id-1", "other")).get()).isEqualTo(new IdReused());
+    }
+
+    private static long addAndDeliver(Sample sample, String group) throws Exception {
+        var parcels = sample.firstNode().group(group, Parcels.CODEC);
+        Ship added = new Ship("new", "tea");
+        long number = ((Accepted) parcels.submit(added).get()).number();
+        Map<Long, Ship> expected = new HashMap<>(Map.of(number, added));
+        LongStream.rangeClosed(LAST_SENT + 1, Sample.VALUES).forEach(old -> expected.put(old, Parcels.sample(old)));
+
+        Map<Long, Ship> received = new ConcurrentHashMap<>();
+        sample.nodes().forEach(node -> Parcels.RELAY.start(node, group, received::put));
+
+        eventually("an empty outbox", () -> parcels.query(new Unsent()).join().equals(new Messages(Map.of())));
+        assertThat(received).isEqualTo(expected);
+        return number;
+    }
+}
