@@ -1,5 +1,6 @@
 package io.concordat.node;
 
+import io.concordat.api.StateMachine;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -27,6 +28,7 @@ import java.util.Timer;
 import java.util.TimerTask;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
 
@@ -49,10 +51,21 @@ public final class NodeMain {
 
     /** As {@link #run}, but ends the process, after a message if the node did not start. */
     public static void main(Path home, UnaryOperator<HostSetup> customizer) {
+        main(home, new TreeMap<>(), customizer);
+    }
+
+    /**
+     * As {@link #main(Path, UnaryOperator)}, with the machines of the groups that are not made of services.
+     *
+     * @deprecated unsupported: it is exported only for the other modules of Concordat
+     */
+    @Deprecated
+    public static void main(
+            Path home, SortedMap<String, Supplier<StateMachine>> machines, UnaryOperator<HostSetup> customizer) {
         ErrorCode code;
         String message;
         try {
-            run(home, customizer);
+            serve(home, RunningNode.start(NodeFile.read(home), home, machines, NodeMain::die, customizer));
             System.exit(0);
             return;
         } catch (ConfigRefused e) {

@@ -11,7 +11,7 @@ class TestedExcerptsTest {
     @ParameterizedTest
     @CsvSource({
         "docs/understand/checker.md, check/OwnModelTest.java, record Maximum, '\n}\n'",
-        "docs/understand/jepsen.md, run/OwnMachineTest.java, private final ServiceWorkload maximum, ';\n'"
+        "docs/understand/jepsen.md, run/AuctionTest.java, @RegisterExtension, ```"
     })
     void thePageShowsTheTestedLines(String page, String test, String begin, String end) {
         Path root = SourceTree.root();

@@ -6,6 +6,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.NodeFile;
+import io.concordat.jepsen.internal.TestedMachine;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.NodeProcesses;
 import io.concordat.protocol.Protocol.Role;
@@ -31,6 +32,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster whose connections all run through a {@link Network}: each node has its own copy of {@code cluster.toml},
@@ -45,6 +47,7 @@ public final class TestedCluster implements AutoCloseable {
 
     private final Path directory;
     private final ClusterFile facts;
+    private final String group;
     private final Network network;
     private final NodeProcesses processes;
     private final List<ClusterFile> seenByClients = new ArrayList<>();
@@ -54,11 +57,12 @@ public final class TestedCluster implements AutoCloseable {
     private final NodeFile usualNodeFile;
     private final ExecutorService administrators = Executors.newCachedThreadPool();
 
-    private TestedCluster(Path directory, ClusterFile facts, Network network, NodeProcesses processes, Layout layout)
+    private TestedCluster(Path directory, ClusterFile facts, String group, NodeProcesses processes, Layout layout)
             throws IOException {
         this.directory = directory;
         this.facts = facts;
-        this.network = network;
+        this.group = group;
+        this.network = new Network(layout.seed());
         this.processes = processes;
         for (int client = 0; client < layout.clients(); client++) {
             String name = client(client);
@@ -72,7 +76,7 @@ public final class TestedCluster implements AutoCloseable {
                                     name, node(node.node()), new InetSocketAddress(node.host(), node.clientPort())),
                             node.publicKey())));
         }
-        watcher = ClusterConnection.open(facts, ClientFile.read(directory.resolve(ClientFile.ADMIN)), "main");
+        watcher = ClusterConnection.open(facts, ClientFile.read(directory.resolve(ClientFile.ADMIN)), group);
         admin = ConcordatAdmin.connect(directory.resolve(ClientFile.ADMIN)).within(CHANGING);
         int port = layout.port() + PORTS_PER_NODE * layout.nodes();
         spareAddress = new MemberAddress(layout.addresses().listenAddress(layout.nodes() + 1), port, port + 1);
@@ -102,6 +106,18 @@ public final class TestedCluster implements AutoCloseable {
     /** Writes the directory. No node runs yet. */
     public static TestedCluster make(Path directory, Layout layout, NodeProcesses.LaunchCustomizer launching)
             throws IOException {
+        return make(directory, layout, launching, null);
+    }
+
+    /**
+     * As above. With a {@code machine}, clients, status and faults address its group, which the settings must name.
+     *
+     * @deprecated unsupported: it is public only for the other packages of Concordat
+     */
+    @Deprecated
+    public static TestedCluster make(
+            Path directory, Layout layout, NodeProcesses.LaunchCustomizer launching, @Nullable TestedMachine machine)
+            throws IOException {
         ClusterFile facts = new ClusterInit(
                         directory,
                         layout.protocol(),
@@ -114,10 +130,13 @@ public final class TestedCluster implements AutoCloseable {
         TestedCluster made = new TestedCluster(
                 directory,
                 facts,
-                new Network(layout.seed()),
+                machine == null ? "main" : TestedMachine.GROUP,
                 new NodeProcesses(directory, layout.classPath(), (node, process) -> {
                     if (node <= layout.nodes()) {
                         launching.prepare(node, process);
+                    }
+                    if (machine != null) {
+                        machine.prepare(process);
                     }
                     Lifeline.attach(process);
                 }),
@@ -232,7 +251,7 @@ public final class TestedCluster implements AutoCloseable {
     /** Opens a connection of a client, through its own links. Any thread. */
     public ClusterConnection connect(int client) {
         ClientFile identity = ClientFile.read(directory.resolve(ClientFile.NAME));
-        return ClusterConnection.open(seenByClients.get(client), identity, "main");
+        return ClusterConnection.open(seenByClients.get(client), identity, group);
     }
 
     /** The status of the nodes, asked without links in between. Nodes that do not answer are missing. */

@@ -7,6 +7,7 @@ import io.concordat.engine.HostSetup;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ConfigRefused;
+import io.concordat.jepsen.internal.TestedMachine;
 import io.concordat.node.NodeMain;
 import io.concordat.services.Services;
 import io.concordat.services.counter.CounterMessages;
@@ -55,9 +56,13 @@ public final class ByzantineNode implements UnaryOperator<HostSetup> {
     }
 
     /** {@code DIR/node-I KINDS}: a node process that behaves in these ways. */
+    @SuppressWarnings("deprecation") // That entry is meant for this module.
     public static void main(String[] args) {
         Path home = Path.of(args[0]);
-        NodeMain.main(home, new ByzantineNode(ByzantineKind.parse(args[1]), USUAL_FLOOD, home));
+        NodeMain.main(
+                home,
+                TestedMachine.ofThisProcess(home),
+                new ByzantineNode(ByzantineKind.parse(args[1]), USUAL_FLOOD, home));
     }
 
     @Override
@@ -84,7 +89,8 @@ public final class ByzantineNode implements UnaryOperator<HostSetup> {
     /** The client whose identity file init has written beside the node's directory. */
     private @Nullable ColludingClient accomplice() {
         Path file = home.toAbsolutePath().resolveSibling(ClientFile.NAME);
-        if (!Files.exists(file)) {
+        // A user's machine might execute the accomplice's commands, which no history has.
+        if (!Files.exists(file) || TestedMachine.isHostedHere()) {
             return null;
         }
         return new ColludingClient(new Ed25519Signer(ClientFile.read(file).key().seed()), this::command);

@@ -4,9 +4,13 @@ import io.concordat.config.internal.FaultModel;
 import io.concordat.jepsen.cluster.LinkConditions;
 import io.concordat.jepsen.cluster.Network;
 import io.concordat.jepsen.cluster.TestedCluster;
+import io.concordat.jepsen.internal.TestedMachine;
 import io.concordat.node.NodeProcesses;
+import io.concordat.storage.DurableFiles;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +23,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +43,7 @@ public final class NemesisContext {
     /** Nodes that cannot reach a quorum because links are cut. */
     private final TreeSet<Integer> cutOff = new TreeSet<>();
 
+    private final Set<Integer> corrupted = ConcurrentHashMap.newKeySet();
     private final Map<String, ChangeSeries> series = new TreeMap<>();
 
     private boolean switchesProtocols;
@@ -233,11 +239,31 @@ public final class NemesisContext {
 
     void makeByzantine(int node) {
         byzantine = node;
+        corrupts(node);
+    }
+
+    /** Must be called before a node gets wrong data or a wrong program. An empty disk holds nothing wrong. */
+    void corrupts(int node) {
+        corrupted.add(node);
+    }
+
+    /** The nodes that have had wrong data or a wrong program at some time in this run. Any thread. */
+    public Set<Integer> corrupted() {
+        return Set.copyOf(corrupted);
     }
 
     /** Must be called before the disk of a node is damaged. */
     void damages(int node) throws InterruptedException {
         damaged.add(node, cluster.status());
+    }
+
+    /** Gives a node that does not run an empty disk, for its log and for its stores. */
+    void replaceDisk(int node) throws IOException {
+        processes().replaceDisk(node);
+        Path stores = processes().home(node).resolve(TestedMachine.STORES);
+        if (Files.exists(stores)) {
+            DurableFiles.deleteTree(stores);
+        }
     }
 
     /** Whether every node with a damaged disk has recovered. */

@@ -191,6 +191,7 @@ final class NodeFaults {
     static Nemesis bitFlip() {
         return damage("bit-flip", "flips bits in the files of a node that is down", (context, nodes) -> {
             for (int node : nodes) {
+                context.corrupts(node);
                 flip(dataDirectory(context, node), context.random());
             }
             return () -> {
@@ -213,7 +214,7 @@ final class NodeFaults {
 
     private static void replaceDisks(NemesisContext context, List<Integer> nodes) throws IOException {
         for (int node : nodes) {
-            context.processes().replaceDisk(node);
+            context.replaceDisk(node);
         }
     }
 

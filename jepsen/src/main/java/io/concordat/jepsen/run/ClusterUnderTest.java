@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.slf4j.LoggerFactory;
 
 /**
  * A cluster of real processes under faults, for a JUnit 5 test. Register it with {@link RegisterExtension}. The nodes
@@ -121,6 +122,8 @@ public final class ClusterUnderTest implements BeforeEachCallback {
                     newDirectory());
             RunResult result = new TestRun(plan, workload, new TestRun.Listener() {}).run();
             RunDirectory.write(result, workload.model());
+            result.unchecked().forEach(what -> LoggerFactory.getLogger(ClusterUnderTest.class)
+                    .warn("{} has not checked {}.", test.get(), what));
             return result;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

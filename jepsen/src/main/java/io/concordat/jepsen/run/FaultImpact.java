@@ -58,6 +58,13 @@ public final class FaultImpact {
         public boolean tested() {
             return hurt() + signs > 0 && (answered > 0 || silent == 0);
         }
+
+        /** For a fault that is not {@link #tested}. */
+        String whyUntested(String name) {
+            return whyUndecided(name)
+                    .orElse("'" + name + "' struck, but no operation failed or was much slower than without faults, and"
+                            + " there was no other sign. Run for longer, or name a target that clients depend on");
+        }
     }
 
     /** An operation with its completion, if it has one. */

@@ -27,15 +27,20 @@ final class FinalChecks {
     private static final long RETRY_MILLIS = 200;
     private static final String NOT_READ = "not everything could be read back";
 
+    /** The log has the reason. */
+    private static final Findings ABORTED = new Findings("", Map.of(), "");
+
     private final TestedCluster cluster;
     private final ClusterWorkload workload;
     private final OperationRecorder recorder;
+    private final RunLog log;
 
     /** @param recorder of the client that reads everything back */
-    FinalChecks(TestedCluster cluster, ClusterWorkload workload, OperationRecorder recorder) {
+    FinalChecks(TestedCluster cluster, ClusterWorkload workload, OperationRecorder recorder, RunLog log) {
         this.cluster = cluster;
         this.workload = workload;
         this.recorder = recorder;
+        this.log = log;
     }
 
     /**
@@ -48,20 +53,26 @@ final class FinalChecks {
     record Findings(String failure, Map<Integer, String> hashes, String difference) {}
 
     Findings run() throws InterruptedException {
+        if (log.aborted()) {
+            return ABORTED;
+        }
         cluster.network().heal();
         try {
             for (int node : cluster.nodes()) {
                 cluster.processes().signal(node, "CONT");
             }
             cluster.processes().startAll(cluster.nodes(), LIMIT);
-            if (!cluster.finishChanges(LIMIT)) {
-                return unfinished("a change has not ended within " + LIMIT.toSeconds() + " s of healing");
+            long changedBy = System.nanoTime() + LIMIT.toNanos();
+            while (!cluster.finishChanges(STATUS_WAIT) && !log.aborted()) {
+                if (System.nanoTime() - changedBy >= 0) {
+                    return unfinished("a change has not ended within " + LIMIT.toSeconds() + " s of healing");
+                }
             }
         } catch (IOException | TimeoutException e) {
             return unfinished("a node does not start again: " + e.getMessage());
         }
         long deadline = System.nanoTime() + LIMIT.toNanos();
-        while (!readBack()) {
+        while (log.aborted() || !readBack()) {
             Optional<Findings> refusal = refusal();
             if (refusal.isPresent()) {
                 return refusal.get();
@@ -78,13 +89,21 @@ final class FinalChecks {
     }
 
     private boolean readBack() throws InterruptedException {
+        ClusterWorkload.WorkloadClient client = null;
         try (ClusterConnection connection = cluster.connect(0)) {
-            return workload.open(connection).readBack(recorder);
+            client = workload.open(connection);
+            return client.readBack(recorder);
         } catch (CompletionException e) {
-            // No leader yet.
-            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-            return false;
+            if (client == null || WorkloadFailures.isUnservedCall(e)) {
+                // No leader yet.
+                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            } else {
+                log.workloadThrew(e);
+            }
+        } catch (RuntimeException | Error e) {
+            log.workloadThrew(e);
         }
+        return false;
     }
 
     /**
@@ -92,6 +111,9 @@ final class FinalChecks {
      * stops, so the history does not show what is wrong with their state machine.
      */
     private Optional<Findings> refusal() throws InterruptedException {
+        if (log.aborted()) {
+            return Optional.of(ABORTED);
+        }
         List<Integer> members = cluster.processes().members();
         List<String> differing = cluster.status().values().stream()
                 .filter(status -> status.containsConditions(Condition.STATES_DIFFER))
@@ -137,6 +159,10 @@ final class FinalChecks {
                 boolean differ = hashes.values().stream().distinct().count() > 1;
                 return new Findings(
                         "", hashes, differ ? "the nodes' states differ at index " + index + ": " + hashes : "");
+            }
+            Optional<Findings> refusal = refusal();
+            if (refusal.isPresent()) {
+                return refusal.get();
             }
             TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         }

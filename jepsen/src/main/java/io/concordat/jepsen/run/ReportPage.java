@@ -65,15 +65,18 @@ final class ReportPage {
     private void verdict() {
         out.add(
                 switch (result.validity()) {
-                    case VALID -> "<h1 id=\"verdict\" class=\"good\">Linearizable</h1>\n";
+                    case VALID ->
+                        "<h1 id=\"verdict\" class=\"good\">" + (result.hasModel() ? "Linearizable" : "Equal states")
+                                + "</h1>\n";
                     case INVALID -> "<h1 id=\"verdict\" class=\"bad\">Not valid</h1>\n";
                     case UNKNOWN -> "<h1 id=\"verdict\" class=\"open\">Undecided</h1>\n";
                 });
         if (!result.reasons().isEmpty()) {
             out.add("<ul id=\"reasons\">\n");
-            result.reasons().forEach(reason -> out.add("<li>%s</li>\n", reason));
+            result.reasons().forEach(reason -> out.add("<li style=\"white-space: pre-wrap\">%s</li>\n", reason));
             out.add("</ul>\n");
         }
+        result.unchecked().forEach(what -> out.add("<p class=\"open\">Not checked: %s.</p>\n", what));
         if (!result.hashes().isEmpty()) {
             out.add("<p>At the end all nodes ran again; everything was read back; their states are ")
                     .add(result.statesEqual() ? "equal" : "<span class=\"bad\">not equal</span>")
@@ -87,7 +90,7 @@ final class ReportPage {
         result.counts().forEach((name, count) -> out.add(
                         "<tr><td>%s</td><td>%d</td><td>%d</td><td>%d</td><td>%d</td><td>%d</td><td>",
                         name, count.fired(), count.failed(), count.slow(), count.signs(), count.answered())
-                .add(count.tested() ? "" : "<span class=\"open\">no effect or no answer: not tested</span>")
+                .add("<span class=\"open\">%s</span>", count.tested() ? "" : "not tested: " + count.whyUntested(name))
                 .add("</td></tr>\n"));
         out.add("</table>\n");
     }

@@ -105,16 +105,17 @@ final class RunClients implements NemesisContext.Clients, AutoCloseable {
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-            } catch (RuntimeException e) {
-                log.defect(TestedCluster.client(number) + " ended with " + e);
+            } catch (Throwable e) {
+                log.workloadThrew(e);
             }
         }
 
         private void work() throws InterruptedException {
             crashed = false;
+            WorkloadClient client = null;
             try (ClusterConnection open = cluster.connect(number)) {
                 connection = open;
-                WorkloadClient client = workload.open(open);
+                client = workload.open(open);
                 connected.countDown();
                 while (stop.getCount() > 0 && !crashed) {
                     client.act(recorder, random);
@@ -126,6 +127,9 @@ final class RunClients implements NemesisContext.Clients, AutoCloseable {
                     client.close();
                 }
             } catch (CompletionException e) {
+                if (client != null && !crashed && !WorkloadFailures.isUnservedCall(e)) {
+                    throw e;
+                }
                 log.clientError("no session: " + e.getMessage());
                 stop.await(RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
             }

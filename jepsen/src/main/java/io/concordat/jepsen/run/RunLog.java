@@ -8,7 +8,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** What happened in a run, by the clock of this process. Thread-safe. */
 final class RunLog implements OperationRecorder.Log {
@@ -21,7 +23,15 @@ final class RunLog implements OperationRecorder.Log {
     /** By process: when its last operation began. */
     private final Map<Long, Long> invoked = new HashMap<>();
 
+    private final Runnable endRun;
     private long newestAnswered = -1;
+    private @Nullable String difference;
+    private boolean workloadFailed;
+
+    /** @param endRun called when the run can no longer become valid; must not block */
+    RunLog(Runnable endRun) {
+        this.endRun = endRun;
+    }
 
     @Override
     public long now() {
@@ -56,6 +66,29 @@ final class RunLog implements OperationRecorder.Log {
     /** The test program itself failed, so the run cannot be valid. */
     synchronized void defect(String what) {
         defects.add(what);
+    }
+
+    /** Keeps only the first exception, because all clients usually meet the same mistake. */
+    synchronized void workloadThrew(Throwable thrown) {
+        if (!workloadFailed) {
+            workloadFailed = true;
+            defect(WorkloadFailures.describe(thrown));
+            endRun.run();
+        }
+    }
+
+    synchronized void statesDiffered(String how) {
+        difference = how;
+        endRun.run();
+    }
+
+    synchronized Optional<String> difference() {
+        return Optional.ofNullable(difference);
+    }
+
+    /** Whether states have differed or the workload has thrown. Nothing is worth waiting for after that. */
+    synchronized boolean aborted() {
+        return workloadFailed || difference != null;
     }
 
     synchronized List<String> defects() {

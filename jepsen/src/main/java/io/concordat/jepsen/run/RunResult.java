@@ -4,7 +4,9 @@ import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.check.Window;
 import io.concordat.jepsen.history.HistoryEvent;
+import io.concordat.jepsen.internal.CallModel;
 import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a run.
  *
- * @param validity valid only if the history is linearizable, everything could be read back and all states are equal
+ * @param validity valid only if the history is linearizable, everything could be read back and no states have differed
  * @param reasons why it is not valid, as text, the history's first; empty for a valid one
  * @param history all events in the order of time
  * @param judgement of the history alone
  * @param window what refutes it, where one was found
- * @param hashes of the nodes' states at one index; empty when they did not reach one
+ * @param hashes of the nodes' states at one index; empty when they did not reach one, or had differed before
  * @param counts the effects of the faults, by nemesis
  * @param clientErrors why operations failed or had no answer, and how often
  */
@@ -55,13 +57,48 @@ public record RunResult(
         return hashes.values().stream().distinct().count() == 1;
     }
 
-    /** Fails unless the run is valid, and says where to look. For tests. */
-    public void assertLinearizable() {
+    boolean hasModel() {
+        return !model.equals(CallModel.NONE);
+    }
+
+    /** What the verdict says nothing about. */
+    List<String> unchecked() {
+        List<String> parts = new ArrayList<>();
+        if (!hasModel()) {
+            parts.add("the replies, because the workload has no model. Only the members' states were compared");
+        }
+        faults.stream()
+                .filter(fault -> List.of("bit-flip", "byzantine").contains(fault.nemesis()))
+                .map(fault -> "the state of " + fault.target().split(":", 2)[0] + " between '" + fault.nemesis()
+                        + "' and the final comparison")
+                .distinct()
+                .forEach(parts::add);
+        clientErrors.forEach((error, count) -> {
+            if (error.endsWith(" failed: FAILED")) {
+                parts.add(count + " calls of '" + error.split(" ", 2)[0]
+                        + "' in which the state machine threw. The nodes log the stack trace");
+            }
+        });
+        return parts;
+    }
+
+    /** Fails unless the run is valid, and says where to look. For tests, with or without a model. */
+    public void assertValid() {
         if (validity != Validity.VALID) {
+            String invalid = hasModel() ? "not linearizable" : "invalid";
             throw new AssertionError(workload + " on " + plan.protocol() + " is "
-                    + (validity == Validity.INVALID ? "not linearizable" : "undecided")
-                    + " (seed " + plan.seed() + "): " + String.join("; ", reasons) + "\nsee "
+                    + (validity == Validity.INVALID ? invalid : "undecided")
+                    + " (seed " + plan.seed() + "): " + String.join("\n", reasons) + "\nsee "
                     + plan.directory());
+        }
+    }
+
+    /** As {@link #assertValid}, but also fails if no model has checked the replies. */
+    public void assertLinearizable() {
+        assertValid();
+        if (!hasModel()) {
+            throw new AssertionError("only the members' states were compared, because " + workload
+                    + " ran without a model: add one with checkedBy, or call assertValid");
         }
     }
 
@@ -86,12 +123,15 @@ public record RunResult(
         line.put(
                 "faultsWithoutAnswer",
                 counts.values().stream().mapToInt(FaultImpact.Count::silent).sum());
-        line.put(
-                "untested",
-                counts.entrySet().stream()
-                        .filter(entry -> !entry.getValue().tested())
-                        .map(Map.Entry::getKey)
-                        .toList());
+        Map<String, String> untested = new TreeMap<>();
+        counts.forEach((name, count) -> {
+            if (!count.tested()) {
+                untested.put(name, count.whyUntested(name));
+            }
+        });
+        line.put("untested", List.copyOf(untested.keySet()));
+        line.put("untestedBecause", untested);
+        line.put("unchecked", unchecked());
         line.put("seconds", seconds);
         line.put("secondsUnderFaults", FaultImpact.nanosUnderFaults(faults) / 1e9);
         line.put("longestSilenceSeconds", longestSilence() / 1e9);

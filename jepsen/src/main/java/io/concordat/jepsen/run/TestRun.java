@@ -4,7 +4,6 @@ import io.concordat.files.ConfigKeys;
 import io.concordat.jepsen.check.Checker;
 import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
-import io.concordat.jepsen.check.Explanation;
 import io.concordat.jepsen.check.SearchBudget;
 import io.concordat.jepsen.check.Verdict;
 import io.concordat.jepsen.check.Window;
@@ -14,6 +13,7 @@ import io.concordat.jepsen.history.History.Notation;
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.HistoryEvent;
 import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.internal.TestedMachine;
 import io.concordat.jepsen.nemesis.FaultScheduler;
 import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
 import io.concordat.jepsen.nemesis.FaultTools;
@@ -22,7 +22,9 @@ import io.concordat.jepsen.nemesis.Nemeses.Selection;
 import io.concordat.jepsen.nemesis.NemesisContext;
 import io.concordat.jepsen.workload.ClusterWorkload;
 import io.concordat.jepsen.workload.OperationRecorder;
+import io.concordat.jepsen.workload.TypedWorkload;
 import io.concordat.memory.internal.MemoryPlan;
+import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -32,12 +34,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,7 @@ public final class TestRun {
     private final Listener listener;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile @Nullable FaultScheduler scheduler;
+    private volatile Supplier<Set<Integer>> corrupted = Set::of;
 
     /** Reports progress, on several threads. Must not block. */
     public interface Listener {
@@ -102,11 +105,17 @@ public final class TestRun {
                 TestedCluster cluster = cluster(tools)) {
             tools.mount(cluster);
             start(cluster);
-            log = new RunLog();
-            underFaults(cluster, tools, log);
-            listener.phase("healing: every node runs again, everything is read back, states are compared");
-            OperationRecorder reader = new OperationRecorder(plan.clients(), plan.clients() + 1, log, () -> {});
-            end = new FinalChecks(cluster, workload, reader).run();
+            log = new RunLog(this::stop);
+            try (Ticker watch = new Ticker(() -> watchStates(cluster, log))) {
+                underFaults(cluster, tools, log);
+                listener.phase(
+                        log.aborted()
+                                ? "ending early: the run cannot be valid"
+                                : "healing: every node runs again, everything is read back, states are compared");
+                OperationRecorder reader = new OperationRecorder(plan.clients(), plan.clients() + 1, log, () -> {});
+                end = new FinalChecks(cluster, workload, reader, log).run();
+            }
+            watchStates(cluster, log);
         }
         listener.phase("checking " + log.eventCount() + " events");
         long checking = System.nanoTime();
@@ -117,12 +126,17 @@ public final class TestRun {
         }
     }
 
+    @SuppressWarnings("deprecation") // Those methods are meant for this class.
     private TestedCluster cluster(FaultTools tools) throws IOException {
+        TestedMachine machine = workload instanceof TypedWorkload<?, ?> typed ? typed.machine() : null;
         Map<String, String> settings = new HashMap<>(Map.of("jvm.heap", "256MiB", "snapshot.every-commands", "300"));
         // The fault "memory" restarts nodes with the least heap there may be.
-        settings.putAll(
-                MemoryPlan.reducedDefaults(1, ConfigKeys.named("jvm.heap").least()));
+        settings.putAll(MemoryPlan.reducedDefaults(
+                machine == null ? 1 : 2, ConfigKeys.named("jvm.heap").least()));
         settings.put("services", String.join(",", workload.services()));
+        if (machine != null) {
+            settings.put("groups", TestedMachine.GROUP);
+        }
         settings.putAll(plan.settings());
         TestedCluster.Layout layout = new TestedCluster.Layout(
                 plan.protocol(),
@@ -134,7 +148,7 @@ public final class TestRun {
                 settings,
                 tools.addresses(),
                 plan.distance());
-        return TestedCluster.make(plan.directory().resolve("cluster"), layout, tools::prepare);
+        return TestedCluster.make(plan.directory().resolve("cluster"), layout, tools::prepare, machine);
     }
 
     private void start(TestedCluster cluster) throws IOException {
@@ -159,6 +173,7 @@ public final class TestRun {
             }
             stopped.await(CALM.toNanos(), TimeUnit.NANOSECONDS);
             NemesisContext context = new NemesisContext(cluster, new Random(random.nextLong()), tools, clients);
+            corrupted = context::corrupted;
             FaultScheduler running = new FaultScheduler(context, plan.nemeses(), random.nextLong(), recording(log));
             scheduler = running;
             Duration left = plan.time().minus(CALM);
@@ -171,12 +186,23 @@ public final class TestRun {
         }
     }
 
+    private void watchStates(TestedCluster cluster, RunLog log) throws InterruptedException {
+        // For an index that is never reached, the nodes answer without hashing their states.
+        Map<Integer, StatusReply> statuses = cluster.status(Long.MAX_VALUE, Duration.ZERO);
+        // Read after the answers, so that it has every node that was corrupted before one of them.
+        StateEvidence.difference(statuses, corrupted.get()).ifPresent(log::statesDiffered);
+    }
+
+    private interface Tick {
+        void run() throws InterruptedException;
+    }
+
     /** Calls once a second until it is closed. */
     private static final class Ticker implements AutoCloseable {
         private final CountDownLatch done = new CountDownLatch(1);
         private final Thread thread;
 
-        Ticker(Runnable tick) {
+        Ticker(Tick tick) {
             thread = new Thread(
                     () -> {
                         try {
@@ -234,19 +260,22 @@ public final class TestRun {
                 ? Window.find(judgement.decisive().problem(), SearchBudget.of(limit))
                         .orElse(null)
                 : null;
-        List<String> violations = violations(new RunHistory(events, log.faults()).explain(judgement, window), end);
+        List<String> violations = new ArrayList<>();
+        new RunHistory(events, log.faults())
+                .explain(judgement, window)
+                .ifPresent(why -> violations.add(
+                        "the history is not linearizable: " + why.summary() + ViolationContext.of(judgement, window)));
+        workload.violation().ifPresent(violations::add);
+        log.difference().ifPresent(violations::add);
+        if (!end.difference().isEmpty()) {
+            violations.add(end.difference());
+        }
         List<String> names =
                 plan.nemeses().stream().map(s -> s.nemesis().name()).distinct().toList();
         Map<String, FaultImpact.Count> counts =
                 FaultImpact.counts(names, FaultImpact.calls(events, log.now()), log.faults());
-        List<String> undecided = undecided(judgement, finished, end, log);
-        plan.nemeses().stream()
-                .filter(Selection::named)
-                .map(chosen -> chosen.nemesis().name())
-                .distinct()
-                .forEach(name -> Objects.requireNonNull(counts.get(name))
-                        .whyUndecided(name)
-                        .ifPresent(undecided::add));
+        // What an aborted run has not got to is no news.
+        List<String> undecided = log.aborted() ? log.defects() : undecided(judgement, finished, end, log, counts);
         Validity validity =
                 !violations.isEmpty() ? Validity.INVALID : !undecided.isEmpty() ? Validity.UNKNOWN : Validity.VALID;
 
@@ -259,24 +288,19 @@ public final class TestRun {
                 events,
                 judgement,
                 window,
-                end.hashes(),
+                log.difference().isPresent() && end.difference().isEmpty() ? Map.of() : end.hashes(),
                 log.faults(),
                 counts,
                 log.clientErrors(),
                 (System.nanoTime() - began) / 1e9);
     }
 
-    private List<String> violations(Optional<Explanation> explanation, FinalChecks.Findings end) {
-        List<String> found = new ArrayList<>();
-        explanation.ifPresent(why -> found.add("the history is not linearizable: " + why.summary()));
-        workload.violation().ifPresent(found::add);
-        if (!end.difference().isEmpty()) {
-            found.add(end.difference());
-        }
-        return found;
-    }
-
-    private List<String> undecided(Judgement judgement, History history, FinalChecks.Findings end, RunLog log) {
+    private List<String> undecided(
+            Judgement judgement,
+            History history,
+            FinalChecks.Findings end,
+            RunLog log,
+            Map<String, FaultImpact.Count> counts) {
         List<String> reasons = new ArrayList<>();
         if (judgement.decisive() != null && judgement.decisive().verdict() instanceof Verdict.Unknown unknown) {
             reasons.add("the history could not be decided: " + unknown.cause());
@@ -300,6 +324,13 @@ public final class TestRun {
                                 .findFirst()
                                 .map(error -> ": " + error)
                                 .orElse("")));
+        plan.nemeses().stream()
+                .filter(Selection::named)
+                .map(chosen -> chosen.nemesis().name())
+                .distinct()
+                .forEach(name -> Objects.requireNonNull(counts.get(name))
+                        .whyUndecided(name)
+                        .ifPresent(reasons::add));
         return reasons;
     }
 }

@@ -3,6 +3,8 @@ package io.concordat.jepsen.workload;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
+import io.concordat.jepsen.check.internal.Quotations;
+import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.model.Model;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.services.ServiceLink;
@@ -61,7 +63,11 @@ record CallWorkload(
         /** @param result reads the reply */
         static Answer of(Outcome outcome, Function<Bytes, ? extends @Nullable Object> result) {
             if (outcome instanceof Outcome.Reply reply) {
-                return new Ok(result.apply(reply.bytes()));
+                try {
+                    return new Ok(result.apply(reply.bytes()));
+                } catch (RuntimeException | AssertionError e) {
+                    throw new IllegalStateException("the reply " + reply.bytes() + " was not read: " + e, e);
+                }
             }
             return outcome instanceof Outcome.Refused refused
                     ? new Refused(refused.code())
@@ -134,8 +140,8 @@ record CallWorkload(
                     OperationRecorder own = recorder.beside(part + 1);
                     parts.add(() -> {
                         boolean all = true;
-                        for (int i = first; i < calls.size(); i += READERS) {
-                            all &= readBack(own, calls.get(i));
+                        for (int i = first; all && i < calls.size(); i += READERS) {
+                            all = readBack(own, calls.get(i));
                         }
                         return all;
                     });
@@ -167,6 +173,13 @@ record CallWorkload(
             } catch (InterruptedException e) {
                 open.unknown("interrupted");
                 throw e;
+            } catch (CompletionException e) {
+                open.unknown(String.valueOf(e.getCause()));
+                throw e;
+            } catch (RuntimeException | AssertionError e) {
+                open.unknown("the workload threw");
+                String argument = call.value() == null ? "" : " " + Quotations.printable(Edn.write(call.value()));
+                throw new IllegalStateException("in " + call.f() + argument + ": " + e.getMessage(), e);
             }
             if (answer instanceof Answer.Ok ok) {
                 open.ok(ok.value());

@@ -22,7 +22,8 @@ public interface ClusterWorkload {
     }
 
     /**
-     * Connects a client. May block, and fails when no session can be opened.
+     * Connects a client. May block. If no session can be opened, it throws {@link
+     * java.util.concurrent.CompletionException}, and is called again. Any other exception ends the run.
      *
      * @param connection closed by the caller, after the client
      */

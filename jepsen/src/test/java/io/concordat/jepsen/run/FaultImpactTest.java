@@ -61,6 +61,7 @@ class FaultImpactTest {
         calm();
         operation(10_000, 10_500, HistoryEvent.Type.FAIL);
         assertThat(counts().get("pause")).isEqualTo(new FaultImpact.Count(0, 0, 0, 0, 0, 0));
+        assertThat(counts().get("pause").whyUntested("pause")).contains("never struck");
     }
 
     @Test
@@ -68,6 +69,9 @@ class FaultImpactTest {
         calm();
         FaultSpan unseen = fault("kill", 50_000, 51_000, 7, true);
         assertThat(counts(unseen).get("kill").tested()).isFalse();
+        assertThat(counts(unseen).get("kill").whyUntested("kill")).contains("no operation was answered");
+        assertThat(counts(fault("kill", 1_000, 1_500, 0, true)).get("kill").whyUntested("kill"))
+                .contains("no operation failed");
         FaultSpan noticed = fault("kill", 1_000, 1_500, 7, true);
         assertThat(counts(noticed).get("kill").tested()).isTrue();
     }

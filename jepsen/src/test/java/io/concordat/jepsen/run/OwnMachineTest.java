@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A user's machine is tested in five lines, as docs/understand/jepsen.md shows; then it is broken on purpose. */
+/** A user's machine of bytes is tested as a service; then it is broken on purpose. */
 @Tag("slow")
 class OwnMachineTest {
     @RegisterExtension
@@ -41,11 +41,9 @@ class OwnMachineTest {
         }
     }
 
-    // doc:begin
     private final ServiceWorkload maximum = ServiceWorkload.of("maximum", new Maximum())
             .command("offer", random -> random.nextLong(1_000_000), MaximumMachine::offer, reply -> null)
             .query("read", MaximumMachine.READ, MaximumMachine::value);
-    // doc:end
 
     @Tag("nightly")
     @Test

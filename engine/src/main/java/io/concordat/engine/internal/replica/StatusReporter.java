@@ -196,6 +196,7 @@ final class StatusReporter {
                 .setStoreViews(counters.views.use().open())
                 .setStoreViewAgeMillis(counters.views.use().oldestNanos() / 1_000_000)
                 .setDifferedAt(context.parts().standing.differsAt())
+                .putAllDifferedFrom(applier.divergence.firstDifferences())
                 .setStateBytes(applier.room.ofGroup().bytes())
                 .setStateLimitBytes(applier.room.ofGroup().limit().bytes())
                 .setStateUsedPercent(applier.room.usedPercent())

@@ -1,0 +1,188 @@
+package io.concordat.jepsen.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.jepsen.check.Checker.Judgement.Validity;
+import io.concordat.jepsen.cluster.LinkConditions;
+import io.concordat.jepsen.history.HistoryFile;
+import io.concordat.jepsen.run.AuctionMachine.Bid;
+import io.concordat.jepsen.run.AuctionMachine.Lot;
+import io.concordat.jepsen.run.AuctionMachine.Request;
+import io.concordat.jepsen.run.AuctionMachine.Show;
+import io.concordat.jepsen.workload.ClusterWorkload;
+import io.concordat.jepsen.workload.ServiceWorkload;
+import io.concordat.jepsen.workload.TypedCall;
+import io.concordat.jepsen.workload.TypedWorkload;
+import io.concordat.node.PortAllocator;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The verdicts on a user's machine and workload. No run here ends by its time. */
+@Tag("slow")
+class TypedRunTest {
+    private static final Duration TIME = Duration.ofMinutes(5);
+    private static final int NO_LIMIT = Integer.MAX_VALUE;
+
+    @TempDir
+    Path directory;
+
+    /** A bid does not clear the cache. */
+    static final class StaleCache extends AuctionMachine {
+        private final Map<String, Lot> shown = new HashMap<>();
+
+        @Override
+        Lot show(String lot) {
+            return shown.computeIfAbsent(lot, super::show);
+        }
+    }
+
+    /** One member writes another message, once. The others outvote it, and it repairs itself. */
+    static final class OneDiffers extends AuctionMachine {
+        @Override
+        String notice(String lot, long cents) {
+            return lot + System.getProperty("sun.java.command").endsWith("node-3");
+        }
+    }
+
+    static final class AllDiffer extends AuctionMachine {
+        @Override
+        String notice(String lot, long cents) {
+            return lot + ProcessHandle.current().pid();
+        }
+    }
+
+    private static Request fewLots(Random random) {
+        String lot = "lot-" + random.nextInt(20);
+        return random.nextBoolean() ? new Show(lot) : new Bid("id-" + random.nextLong(), lot, random.nextInt(1000));
+    }
+
+    private static TypedWorkload<Request, Object> auction(Class<? extends AuctionMachine> machine) {
+        return TypedWorkload.of(machine, AuctionMachine.CODEC, TypedRunTest::fewLots);
+    }
+
+    private static Lot asserting(Lot lot, TypedCall<Request, Object> call) {
+        if (call.request() instanceof Show show) {
+            assertThat(call.replyTo(show).cents()).as("the price").isEqualTo(lot.cents());
+        }
+        Lot next = AuctionTest.step(lot, call);
+        assertThat(next).as("a lot with the price").isNotNull();
+        return next;
+    }
+
+    private RunResult run(int nodes, ClusterWorkload workload, int enoughOperations)
+            throws IOException, InterruptedException {
+        RunPlan plan = new RunPlan(
+                "raft",
+                nodes,
+                PortAllocator.freeRun(10 * (nodes + 1)),
+                4,
+                200,
+                TIME,
+                TIME,
+                1,
+                List.of(),
+                LinkConditions.GOOD,
+                Map.of(),
+                System.getProperty("java.class.path"),
+                directory);
+        AtomicReference<TestRun> run = new AtomicReference<>();
+        run.set(new TestRun(plan, workload, new TestRun.Listener() {
+            @Override
+            public void progress(long millis, int operations) {
+                if (operations >= enoughOperations) {
+                    run.get().stop();
+                }
+            }
+        }));
+        RunResult result = run.get().run();
+        assertThat(result.seconds()).isLessThan((double) TIME.toSeconds());
+        return result;
+    }
+
+    @Test
+    void aCorrectMachineIsLinearizableOnDisk() throws Exception {
+        run(
+                        1,
+                        auction(AuctionMachine.class)
+                                .onDisk()
+                                .checkedBy(new Lot(0, false), TypedRunTest::asserting, Request::lot),
+                        300)
+                .assertLinearizable();
+        assertThat(directory.resolve("cluster/node-1/stores/machine")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void aStaleAnswerIsShownWithTheAssertionAndTheCommandsBeforeIt() throws Exception {
+        RunResult result = run(
+                1, auction(StaleCache.class).checkedBy(new Lot(0, false), TypedRunTest::asserting, Request::lot), 200);
+        assertThatThrownBy(result::assertLinearizable)
+                .hasMessageContainingAll(
+                        "not linearizable",
+                        "Show[lot=lot-",
+                        "Lot[cents=",
+                        "the price",
+                        "asserting(TypedRunTest.java:",
+                        "\n  Bid \"Bid[id=");
+        RunDirectory.write(result);
+        assertThat(HistoryFile.read(directory.resolve("history.edn")).invocations())
+                .isEqualTo(result.operations());
+    }
+
+    @Test
+    void withoutAModelTheVerdictSaysThatNoReplyWasChecked() throws Exception {
+        RunResult result = run(1, auction(StaleCache.class), 100);
+        result.assertValid();
+        assertThat(result.summary().get("unchecked")).asString().contains("the replies");
+        assertThat(ReportPage.of(result)).contains("Equal states").doesNotContain("Linearizable");
+        assertThatThrownBy(result::assertLinearizable).hasMessageContaining("without a model");
+    }
+
+    @Test
+    void aDifferenceThatARepairWouldHideEndsTheRunAsInvalid() throws Exception {
+        endsWithDifferentStates(OneDiffers.class);
+    }
+
+    @Test
+    @Tag("nightly")
+    void aRunEndsWhenAllMembersDiffer() throws Exception {
+        endsWithDifferentStates(AllDiffer.class);
+    }
+
+    private void endsWithDifferentStates(Class<? extends AuctionMachine> machine) throws Exception {
+        RunResult result =
+                run(3, TypedWorkload.of(machine, AuctionMachine.CODEC, random -> new Bid("id", "lot", 1)), NO_LIMIT);
+        assertThat(result.validity()).isEqualTo(Validity.INVALID);
+        assertThat(result.reasons()).singleElement().asString().contains("states differed", "from node");
+        assertThat(result.statesEqual()).isFalse();
+    }
+
+    @Test
+    void aFailedAssertionInTheWorkloadEndsTheRunWithItsStackTrace() throws Exception {
+        ServiceWorkload workload = ServiceWorkload.of("maximum", new OwnMachineTest.Maximum())
+                .command("offer", random -> 42L, MaximumMachine::offer, reply -> {
+                    throw new AssertionError("cannot decode");
+                });
+        RunResult result = run(1, workload, NO_LIMIT);
+        assertThat(result.validity()).isEqualTo(Validity.UNKNOWN);
+        assertThat(result.reasons())
+                .singleElement()
+                .asString()
+                .contains("offer 42", "cannot decode", "(TypedRunTest.java:");
+    }
+
+    @Test
+    void aClassThatOtherProcessesCannotCreateIsRefusedAtOnce() {
+        assertThatThrownBy(() -> auction(new AuctionMachine() {}.getClass()))
+                .hasMessageContaining("a constructor without parameters");
+    }
+}
