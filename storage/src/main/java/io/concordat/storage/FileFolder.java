@@ -203,7 +203,7 @@ final class FileFolder implements SnapshotFolder {
      */
     static final class FreeSpace {
         private final Path directory;
-        private final long reserve;
+        final long reserve;
         private volatile @Nullable FileStore store;
         private boolean shortOf;
 

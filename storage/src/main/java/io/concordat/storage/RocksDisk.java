@@ -208,6 +208,11 @@ public final class RocksDisk implements Disk, HistoryKeeper {
     }
 
     @Override
+    public long reserveBytes() {
+        return space.reserve;
+    }
+
+    @Override
     public Optional<String> failure() {
         return Optional.ofNullable(failure).or(store::failure).or(() -> folders.values().stream()
                 .flatMap(folder -> folder.failure().stream())

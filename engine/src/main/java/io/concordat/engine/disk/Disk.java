@@ -34,6 +34,11 @@ public interface Disk extends AutoCloseable {
         return false;
     }
 
+    /** The bytes that must stay free, here and on the volume of a machine that is hosted on disk. */
+    default long reserveBytes() {
+        return 0;
+    }
+
     /** Why the disk cannot be used until it is opened again, such as a snapshot's failed sync. Thread-safe. */
     default Optional<String> failure() {
         return Optional.empty();

@@ -4,6 +4,7 @@ import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.leading.LeaderMoves;
 import io.concordat.engine.internal.leading.Tenures;
 import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.engine.internal.store.StoreSpace;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.List;
@@ -30,6 +31,7 @@ public final class GroupParts {
     public final KeptSnapshots snapshots;
     public final FirstEpochPeers firstPeers;
     public final StateStanding standing;
+    public final StoreSpace storeSpace;
     public final LocalReads localReads;
     public final RepairPauses repairPauses = new RepairPauses();
     public final ExecutedRuns runs;
@@ -52,6 +54,7 @@ public final class GroupParts {
         this.peers = peers;
         this.runs = new ExecutedRuns(node.shared().recent);
         this.standing = new StateStanding(node, id);
+        this.storeSpace = new StoreSpace(name);
         this.localReads = new LocalReads(
                 loop("apply"),
                 node.readLoop(),

@@ -378,7 +378,7 @@ public final class GroupHost {
 
     /** Free space has fallen below the reserve, or there is room again. */
     public void diskSpace(boolean full) {
-        current.diskSpace(full);
+        current.diskSpace(full || parts.storeSpace.isLow());
     }
 
     /** A peer has proved that this node's disk was rolled back. */

@@ -209,6 +209,15 @@ public final class HostedGroups {
         groups.values().forEach(group -> group.diskSpace(full));
     }
 
+    /** A store may have its own volume, whose lack of space holds up only the groups on it. May block. */
+    void checkStoreSpace(long reserve) {
+        for (GroupHost group : groups.values()) {
+            if (group.parts.storeSpace.check(reserve)) {
+                group.diskSpace(diskFull);
+            }
+        }
+    }
+
     /** Whether this node knows that the group with this number was removed. */
     public boolean hasRemoved(int id) {
         Configuration known = decided.configuration();

@@ -18,16 +18,16 @@ public final class SpaceWatch {
     private final Disk disk;
     private final Loop loop;
 
-    private final Consumer<Boolean> changed;
+    private final HostedGroups groups;
     private final Consumer<String> failed;
     private boolean full;
     private volatile boolean stopped;
 
-    public SpaceWatch(Disk disk, Loop loop, Consumer<Boolean> changed, Consumer<String> failed) {
+    public SpaceWatch(Disk disk, Loop loop, HostedGroups groups, Consumer<String> failed) {
         this.disk = disk;
         this.loop = loop;
 
-        this.changed = changed;
+        this.groups = groups;
         this.failed = failed;
     }
 
@@ -64,8 +64,9 @@ public final class SpaceWatch {
                     now
                             ? "Free space is below disk.reserve. Writes are refused until space is freed."
                             : "Free space is above disk.reserve again. Writes are accepted.");
-            changed.accept(now);
+            groups.diskSpace(now);
         }
+        groups.checkStoreSpace(disk.reserveBytes());
         loop.schedule(PERIOD_NANOS, this::check);
     }
 }

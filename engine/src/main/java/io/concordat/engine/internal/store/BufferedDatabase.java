@@ -140,6 +140,11 @@ final class BufferedDatabase {
         return new SharedSnapshot(latch.reading(database::snapshot), version);
     }
 
+    /** Any thread. A failure here does not reach the latch. */
+    long spareBytes() throws IOException {
+        return database.spareBytes();
+    }
+
     ViewUse sampleViews(long nowNanos) {
         return views.sample(version, nowNanos);
     }

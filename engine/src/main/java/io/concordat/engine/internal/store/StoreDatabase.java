@@ -13,6 +13,11 @@ public interface StoreDatabase extends EntrySource {
     /** The last write has removed or replaced entries of {@code obsoleteBytes}, and left {@code liveBytes} in all. */
     default void reclaim(long obsoleteBytes, long liveBytes) throws IOException {}
 
+    /** The free space on its volume, less what its own upkeep may need. May block. Thread-safe. */
+    default long spareBytes() throws IOException {
+        return Long.MAX_VALUE;
+    }
+
     /** The present entries, which later writes do not change. */
     EntrySource snapshot() throws IOException;
 

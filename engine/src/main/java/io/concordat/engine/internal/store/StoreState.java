@@ -204,6 +204,11 @@ public final class StoreState implements BatchedState, MoveTarget {
         return database.sampleViews(nowNanos);
     }
 
+    /** Not synchronized, so that a slow file system holds up no command. */
+    long spareBytes() throws IOException {
+        return database.spareBytes();
+    }
+
     /** The number of changes since the last {@link #commit}. */
     public synchronized long position() {
         return database.position();

@@ -11,15 +11,16 @@ import io.concordat.engine.internal.store.StoreState;
 import io.concordat.engine.internal.store.StoreTotals;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
-/** A keyed store in memory, for one start without snapshots or scans. One key cannot be read. */
+/** A keyed store in memory, for one start without snapshots. One key cannot be read. */
 final class FaultyKeyedStore implements KeyedStore, StoreDatabase {
     static final Bytes DAMAGED = Bytes.utf8("damaged");
 
-    private final Map<Bytes, Bytes> entries = new HashMap<>();
+    private final NavigableMap<Bytes, Bytes> entries = new TreeMap<>();
     private final StoreState state = new StoreState(this);
 
     @Override
@@ -32,7 +33,7 @@ final class FaultyKeyedStore implements KeyedStore, StoreDatabase {
 
     @Override
     public void write(Map<Bytes, Bytes> changes) {
-        entries.putAll(changes);
+        changes.forEach((key, value) -> entries.compute(key, (same, before) -> value));
     }
 
     @Override
@@ -78,7 +79,11 @@ final class FaultyKeyedStore implements KeyedStore, StoreDatabase {
 
     @Override
     public List<Map.Entry<Bytes, Bytes>> page(KeyRange range) {
-        throw new UnsupportedOperationException();
+        NavigableMap<Bytes, Bytes> part = range.end() == null
+                ? entries.tailMap(range.start(), true)
+                : entries.subMap(range.start(), true, range.end(), false);
+        return (range.isReversed() ? part.descendingMap() : part)
+                .entrySet().stream().limit(range.limit()).map(Map.Entry::copyOf).toList();
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.services.ServiceCatalog;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -263,7 +264,10 @@ public final class MachineCatalog {
         return new ConfigRefused(
                 ErrorCode.WRONG_VERSION,
                 what + " is needed in version '" + needed + "', and this member has only " + present,
-                "a program that has version '" + needed + "' too");
+                "a program that has version '" + needed + "' too"
+                        + (MachineOnDisk.ownVersion(needed).equals(needed)
+                                ? ""
+                                : ": host the machine with RocksDbStores.onDisk. To recover it, use ClusterRecovery from Java"));
     }
 
     /** Asks each provider on the class path for a machine, so it is computed only when an administrator needs it. */

@@ -210,6 +210,12 @@ final class RocksDatabase implements StoreDatabase {
         compactor.startIfOwed();
     }
 
+    /** A compaction writes its new tables before it deletes the old ones, and stops all writes if they do not fit. */
+    @Override
+    public long spareBytes() throws IOException {
+        return compactor.freeBytes() - Math.min(tableBytes(), StoreTuning.COMPACTION_BYTES);
+    }
+
     long tableBytes() throws IOException {
         return whileOpen(() -> rocks.getLongProperty("rocksdb.live-sst-files-size"));
     }

@@ -3,6 +3,7 @@ package io.concordat.storage.internal.store;
 import io.concordat.api.KeyRange;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +45,7 @@ final class StoreCompactor {
 
     private final RocksDatabase database;
     private final Path directory;
+    private volatile @Nullable FileStore volume;
     private final CompactionDebt debt; // under this
     private boolean running; // under this
 
@@ -148,10 +150,20 @@ final class StoreCompactor {
         }
     }
 
+    /** The volume is found once, because that reads the table of all mounts. */
+    long freeBytes() throws IOException {
+        FileStore found = volume;
+        if (found == null) {
+            found = Files.getFileStore(directory);
+            volume = found;
+        }
+        return found.getUsableSpace();
+    }
+
     /** RocksDB accepts no more writes after a compaction has filled the disk. */
     private void compact(KeyRange range, long mostBytes, BottommostLevelCompaction lastLevel) throws IOException {
         long needed = Math.min(mostBytes, database.tableBytes()) + SPARE_BYTES;
-        if (Files.getFileStore(directory).getUsableSpace() < needed) {
+        if (freeBytes() < needed) {
             throw new IOException("a compaction of " + directory + " needs " + (needed >> 20)
                     + " MiB of free space: enlarge the volume");
         }

@@ -22,6 +22,9 @@ final class StoreTuning {
     /** Small, because commands wait while a checkpoint flushes it. */
     static final long MEMTABLE_BYTES = 16 << 20;
 
+    /** RocksDB's default limit for the input of one compaction: 25 tables. */
+    static final long COMPACTION_BYTES = 25L * (64 << 20);
+
     private static final LRUCache CACHE = new LRUCache(128 << 20, 3, false, 0.5);
     private static final BloomFilter FILTER = new BloomFilter(10);
 
