@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import example.parts.Orders.Place;
 import example.parts.Orders.Reply;
+import io.concordat.api.Command;
+import io.concordat.api.KeyedState;
 import io.concordat.api.StateRequests;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -49,6 +51,28 @@ class RequestIdsTest {
         calls.caller = "shop";
         assertThat(calls.submit(ORDER)).isEqualTo(first);
         assertThat(calls.state.root()).isEqualTo(before);
+    }
+
+    @Test
+    void aCallerThatTheMachineNamesCanRepeatWithARenamedKey() throws Exception {
+        calls.activate(new Orders() {
+            private StateRequests<Request, Reply> requests;
+
+            @Override
+            public void open(KeyedState state) {
+                super.open(state);
+                requests = new StateRequests<>(state, "ids", this, RETENTION);
+            }
+
+            @Override
+            protected Reply execute(Request request, Command context) {
+                return requests.onceFor("shop", "a", context, REUSED, () -> new Reply(calls.now, Map.of()));
+            }
+        });
+        Reply first = calls.submit(ORDER);
+        calls.caller = "shop-2";
+        calls.now++;
+        assertThat(calls.submit(ORDER)).isEqualTo(first);
     }
 
     @Test

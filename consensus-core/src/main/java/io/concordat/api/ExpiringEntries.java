@@ -3,6 +3,7 @@ package io.concordat.api;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.runtime.internal.EngineCall;
+import io.concordat.runtime.internal.ReadableState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +28,13 @@ final class ExpiringEntries {
 
     private final KeyedState entries;
     private final KeyedState queue;
+    private final String name;
     private final long retentionNanos;
 
     ExpiringEntries(KeyedState state, String name, long retentionNanos) {
         this.entries = PartScope.REQUESTS.in(state, name);
         this.queue = PartScope.REQUEST_QUEUE.in(state, name);
+        this.name = name;
         this.retentionNanos = retentionNanos;
     }
 
@@ -40,6 +43,13 @@ final class ExpiringEntries {
     Bytes get(Bytes key, long now) {
         Bytes entry = entries.get(key);
         return entry == null || hasExpired(entry, now) ? null : withoutTime(entry);
+    }
+
+    /** Lets a test's report show the next entry. Neither its id nor the type of its reply is stored. */
+    void describe(Bytes key, String id, ReadableState.Decoder value) {
+        if (entries instanceof ReadableState inTest) {
+            inTest.holdsMap(name, each -> each.equals(key) ? id : each, entry -> value.decode(withoutTime(entry)));
+        }
     }
 
     /** Call it after the command's other writes, so that it can make room for them too. */

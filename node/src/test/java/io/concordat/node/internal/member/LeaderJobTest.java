@@ -3,6 +3,7 @@ package io.concordat.node.internal.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.LeaderTask;
+import io.concordat.runtime.internal.FailedAfterProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,6 +106,22 @@ class LeaderJobTest {
         }
         assertThat(pauses).containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 1L, 2L);
         assertThat(failures).hasValue(8);
+    }
+
+    @Test
+    void thePausesBeginAnewAfterProgressAndTheFailureStillCounts() throws Exception {
+        start(fence -> {
+            Exception cause = new IllegalStateException("intended");
+            throw fence == 4 ? new FailedAfterProgress("after some work", cause) : cause;
+        });
+        long fence = 0;
+        for (long seconds : new long[] {1, 2, 4, 1, 2}) {
+            claims.take().began().accept(++fence);
+            Timer retry = timers.take();
+            assertThat(retry.delay()).hasSeconds(seconds);
+            retry.task().run();
+        }
+        assertThat(failures).hasValue(5);
     }
 
     @Test

@@ -1,0 +1,200 @@
+package example.parts;
+
+import static example.parts.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import example.parts.Shipping.Order;
+import example.parts.Shipping.Parcel;
+import example.parts.Shipping.Request;
+import example.parts.Shipping.Sent;
+import io.concordat.Concordat;
+import io.concordat.api.Codec;
+import io.concordat.api.LeaderTask;
+import io.concordat.api.Node;
+import io.concordat.api.OutboxRelay;
+import io.concordat.api.TypedGroup;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.node.PortAllocator;
+import io.concordat.node.RocksDbStores;
+import io.concordat.node.TestCluster;
+import io.concordat.runtime.internal.FailedAfterProgress;
+import io.concordat.runtime.internal.OpenOutboxes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The relay of a single member. Each test has a group of its own. */
+@Tag("slow")
+@Timeout(180)
+class RelayTest {
+    private static RocksDbStores stores;
+    private static TestCluster cluster;
+    private static Node node;
+
+    private final List<Long> received = new CopyOnWriteArrayList<>();
+
+    @BeforeAll
+    static void start(@TempDir Path home) {
+        stores = new RocksDbStores(home);
+        TestCluster.Builder builder =
+                TestCluster.raft(1).set("client.timeout", "60s").host("disk", stores.onDisk("disk", Shipping::new));
+        Stream.of("heap", "ahead", "querying", "unreadable", "mistakes")
+                .forEach(name -> builder.host(name, Shipping::new));
+        cluster = builder.start();
+        node = cluster.node(1);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        cluster.close();
+        stores.close();
+    }
+
+    private static TypedGroup<Request, Object> withMessages(String name, int count) {
+        TypedGroup<Request, Object> group = node.group(name, Shipping.CODEC);
+        group.submitAll(LongStream.rangeClosed(1, count)
+                .mapToObj(i -> new Order("x".repeat(100) + i))
+                .toList());
+        return group;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"heap", "disk"})
+    void theGaugesShowABacklogUntilItHasArrivedInBatches(String name) throws Exception {
+        withMessages(name, 2_500).call(new Sent(2)).get();
+        Shipping.awaitGauges(node, name, 3, 2_498);
+        List<Integer> sizes = new CopyOnWriteArrayList<>();
+
+        Shipping.RELAY.start(node, name, 300, batch -> {
+            sizes.add(batch.size());
+            received.addAll(batch.keySet());
+            batch.clear();
+        });
+
+        Shipping.awaitGauges(node, name, 0, 0);
+        assertThat(received).isEqualTo(LongStream.rangeClosed(3, 2_500).boxed().toList());
+        assertThat(sizes).startsWith(300).allMatch(size -> size >= 1 && size <= 300);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ahead", "querying"})
+    void aFailedBatchStaysAndOnlyADeliveryResetsThePauses(String name) {
+        withMessages(name, 5);
+        var relay = name.equals("ahead") ? Shipping.RELAY : Shipping.QUERYING_RELAY;
+        LeaderTask task = relay.task(node, name, 2, batch -> {
+            if (batch.containsKey(4L)) {
+                throw new IOException("down");
+            }
+        });
+
+        assertThatThrownBy(() -> task.run(1)).isInstanceOf(FailedAfterProgress.class);
+        Shipping.awaitGauges(node, name, 3, 3);
+        assertThatThrownBy(() -> task.run(2))
+                .isNotInstanceOf(FailedAfterProgress.class)
+                .hasMessageContaining("at message 3");
+    }
+
+    @Test
+    void anUnreadableMessageHoldsUpNoEarlierOneAndCanBeDiscardedAsAdvised() throws Exception {
+        var group = withMessages("unreadable", 5);
+        Codec<Parcel> stricter = new Codec<>() {
+            @Override
+            public Bytes encode(Parcel parcel) {
+                return Shipping.PARCELS.encode(parcel);
+            }
+
+            @Override
+            public Parcel decode(Bytes bytes) throws MalformedException {
+                Parcel parcel = Shipping.PARCELS.decode(bytes);
+                if (parcel.id().endsWith("3")) {
+                    throw new IllegalArgumentException("intended");
+                }
+                return parcel;
+            }
+        };
+        LeaderTask task = OutboxRelay.of(Shipping.CODEC, "out", stricter, Sent::new)
+                .task(node, "unreadable", 100, batch -> received.addAll(batch.keySet()));
+
+        assertThatThrownBy(() -> task.run(1)).hasMessageContainingAll("read message 3", "submit Sent[through=3]");
+        group.call(new Sent(3)).get();
+        node.whileLeading("unreadable", task);
+
+        eventually("the last message arrives", () -> received.contains(5L));
+        assertThat(received).containsExactly(1L, 2L, 4L, 5L);
+    }
+
+    @Test
+    void theGaugeCountsTheBacklogAcrossRestores() throws Exception {
+        DirectCalls calls = new DirectCalls();
+        OpenOutboxes outboxes = OpenOutboxes.madeBy(() -> calls.activate(new Orders()));
+        for (long i = 1; i <= 200; i++) {
+            calls.floor = (i / 70) << 40;
+            calls.submit(new Orders.Place("id" + i, 1));
+            assertThat(outboxes.metrics()).isEqualTo(Map.of("outbox.out.oldest", 1L, "outbox.out.waiting", i));
+        }
+    }
+
+    @Test
+    void mistakesInTheWiringAreNamed() {
+        withMessages("mistakes", 1);
+        OutboxRelay.Receiver<Parcel> receiver = (number, parcel) -> received.add(number);
+        var misnamed = OutboxRelay.of(Shipping.CODEC, "other", Shipping.PARCELS, Sent::new);
+        var unwired = OutboxRelay.of(Shipping.CODEC, "out", Shipping.PARCELS, through -> new Sent(0));
+
+        assertThatThrownBy(() -> misnamed.task(node, "mistakes", receiver).run(1))
+                .hasMessageContainingAll("'other'", "[out]");
+        assertThatThrownBy(() -> unwired.task(node, "mistakes", receiver).run(1))
+                .hasMessageContaining("call StateOutbox.sent");
+        assertThatThrownBy(() -> Shipping.RELAY.start(node, "mistakes", 0, batch -> {}))
+                .hasMessageContaining("at least 1");
+        assertThat(received).containsExactly(1L);
+    }
+
+    @Test
+    void anOlderCopyRepeatsNumbersButAReceiverThatDropsKnownIdsLosesNothing(@TempDir Path home) throws Exception {
+        String member = "one=127.0.0.1:" + PortAllocator.freeRun(2);
+        Path live = home.resolve("live");
+        Path copy = home.resolve("copy");
+        Map<String, Long> numbersById = new ConcurrentHashMap<>();
+        shipAlone(live, member, "a", numbersById);
+        try (Stream<Path> files = Files.walk(live)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(live.relativize(file)));
+            }
+        }
+
+        shipAlone(live, member, "b", numbersById);
+        shipAlone(copy, member, "c", numbersById);
+
+        assertThat(numbersById).isEqualTo(Map.of("a", 1L, "b", 2L, "c", 2L));
+    }
+
+    private static void shipAlone(Path home, String member, String id, Map<String, Long> known) throws Exception {
+        try (Node alone =
+                Concordat.node(home).raft(member).host("shop", Shipping::new).start()) {
+            Shipping.RELAY.start(alone, "shop", (number, parcel) -> known.putIfAbsent(parcel.id(), number));
+            alone.group("shop", Shipping.CODEC)
+                    .within(Duration.ofMinutes(1))
+                    .call(new Order(id))
+                    .get();
+            eventually("the message arrives", () -> known.containsKey(id));
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.concordat.simulation;
+
+import static io.concordat.simulation.CrowdedCluster.LONG;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.api.Codec;
+import io.concordat.api.Command;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Outcome;
+import io.concordat.api.Query;
+import io.concordat.api.StateMachine;
+import io.concordat.api.StateOutbox;
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.runtime.internal.OutboxPage;
+import io.concordat.runtime.internal.OutboxRead;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which messages a member gives to its relay, and when. */
+class ConfirmedOutboxTest {
+    /** The first group never sleeps. */
+    private static final int GROUP = 1;
+
+    private CrowdedCluster cluster;
+
+    /** This member executes the next command wrongly. */
+    private int wrongMember;
+
+    private final class Sender implements StateMachine {
+        private final int node;
+        private StateOutbox<String> outbox;
+
+        Sender(int node) {
+            this.node = node;
+        }
+
+        @Override
+        public void open(KeyedState state) {
+            outbox = new StateOutbox<>(state, "out", Codec.UTF8);
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            if (node == wrongMember) {
+                wrongMember = 0;
+                outbox.add("wrong", command);
+            }
+            outbox.add(command.bytes().toUtf8(), command);
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public Bytes query(Query query) {
+            return Bytes.EMPTY;
+        }
+    }
+
+    /** Returns the leader. */
+    private int start(String protocol) {
+        cluster = new CrowdedCluster(protocol, 2, Map.of(), new CrowdedCluster.Hosting() {
+            @Override
+            public StateMachine machine(int node, int group, StateMachine usual) {
+                return new Sender(node);
+            }
+        });
+        cluster.millisUntilReady();
+        return cluster.member(1).host.status(GROUP).leader();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aMessageOfASleepingGroupWaitsAboutASecondEvenWithAMemberDown(String protocol) {
+        int leader = start(protocol);
+        for (int i = 0; i < 6; i++) {
+            if (i == 3) {
+                cluster.member(leader % 3 + 1).crash();
+            }
+            cluster.pass(10_000);
+            assertThat(IntStream.range(0, 10)
+                            .anyMatch(each -> !cluster.groupsThatSend(1_150).contains(GROUP)))
+                    .as("the group skips a round of fingerprints")
+                    .isTrue();
+            String message = "message " + i;
+            cluster.await(cluster.submit(GROUP, message)).orThrow();
+            assertThat(cluster.millisUntil("it is confirmed", () -> read(leader).contains(message)))
+                    .isLessThan(1_400);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aWrongMessageNeverLeaves(String protocol) {
+        int leader = start(protocol);
+        cluster.pass(2_000);
+        wrongMember = leader;
+
+        CompletableFuture<Outcome> submitted = cluster.submit(GROUP, "a");
+
+        cluster.millisUntil("the member is outvoted", () -> {
+            assertThat(read(leader)).isEmpty();
+            return submitted.isDone() && cluster.member(leader).notReady() > 0;
+        });
+        cluster.millisUntil(
+                "another has the right message", () -> read(leader % 3 + 1).equals(List.of("a")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aRightMessageWaitsUntilAQuorumHasIt(String protocol) {
+        int leader = start(protocol);
+        CrowdedCluster.Member absent = cluster.member(leader % 3 + 1);
+        absent.crash();
+        wrongMember = absent.number % 3 + 1;
+        cluster.await(cluster.submit(GROUP, "a")).orThrow();
+        for (int i = 0; i < 30; i++) {
+            assertThat(read(leader)).isEmpty();
+            cluster.pass(100);
+        }
+
+        absent.start();
+
+        cluster.millisUntil("it is confirmed", () -> read(leader).equals(List.of("a")));
+    }
+
+    /** Empty if the member refuses. */
+    private List<String> read(int node) {
+        Bytes request = new OutboxRead("out", 0, 0, 1 << 20).encode();
+        Outcome outcome =
+                cluster.await(cluster.member(node).host.queryStale(GROUP, request, 0, LONG.toNanos(), Runnable::run));
+        List<String> messages = new ArrayList<>();
+        if (outcome instanceof Outcome.Reply reply) {
+            try {
+                ByteReader page =
+                        new ByteReader(OutboxPage.decode(reply.bytes()).messages());
+                while (page.remaining() > 0) {
+                    assertThat(page.u64()).isEqualTo(messages.size() + 1);
+                    messages.add(page.sized(page.remaining()).toUtf8());
+                }
+            } catch (MalformedException e) {
+                throw new AssertionError(e);
+            }
+        }
+        return messages;
+    }
+}
