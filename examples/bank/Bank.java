@@ -3,10 +3,9 @@ import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Node;
-import io.concordat.api.Query;
 import io.concordat.api.StateMap;
-import io.concordat.api.TypedStateMachine;
 import io.concordat.records.RecordCodec;
+import io.concordat.records.RecordMachine;
 import io.concordat.remote.ConcordatClient;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -15,34 +14,26 @@ import java.util.Arrays;
 import java.util.UUID;
 
 /** The accounts on which docs/operate/inspect.md shows how to find a bad command. */
-public final class Bank extends TypedStateMachine<Bank.Payment, BigDecimal> {
-    public record Payment(UUID id, String account, BigDecimal amount) {}
+public final class Bank extends RecordMachine<Bank.Payment> {
+    public record Payment(UUID id, String account, BigDecimal amount) implements Command.Returning<BigDecimal> {}
 
     public record Account(BigDecimal balance, UUID lastPayment) {}
 
-    private static final Codec.Pair<Payment, BigDecimal> CODEC = RecordCodec.pair(Payment.class, BigDecimal.class);
-    private StateMap<Account> accounts;
+    private static final Codec.Pair<Payment, Object> CODEC = RecordCodec.calls(Payment.class);
 
     public Bank() {
         super(CODEC);
     }
 
     @Override
-    public void open(KeyedState state) {
-        accounts = new StateMap<>(state, "accounts", RecordCodec.of(Account.class));
-    }
-
-    @Override
-    protected BigDecimal execute(Payment payment, Command context) {
-        Account before = accounts.getOrDefault(payment.account(), new Account(BigDecimal.ZERO, payment.id()));
-        BigDecimal balance = before.balance().add(payment.amount());
-        accounts.put(payment.account(), new Account(balance, payment.id()));
-        return balance;
-    }
-
-    @Override
-    protected BigDecimal answer(Payment payment, Query context) {
-        throw new IllegalArgumentException("a payment is a command: send it with submit");
+    protected void open(KeyedState state, Handlers on) {
+        var accounts = new StateMap<>(state, "accounts", RecordCodec.of(Account.class));
+        on.command(Payment.class, (payment, context) -> {
+            Account before = accounts.getOrDefault(payment.account(), new Account(BigDecimal.ZERO, payment.id()));
+            BigDecimal balance = before.balance().add(payment.amount());
+            accounts.put(payment.account(), new Account(balance, payment.id()));
+            return balance;
+        });
     }
 
     /** Returns the new balance. {@code caller}: a directory with a client.toml and a cluster.toml. */
@@ -51,7 +42,7 @@ public final class Bank extends TypedStateMachine<Bank.Payment, BigDecimal> {
         try (ConcordatClient client = ConcordatClient.connect(
                 caller.resolve("client.toml"), caller.resolve("cluster.toml"), Duration.ofSeconds(60))) {
             Payment payment = new Payment(id, words[0], new BigDecimal(words[1]));
-            return client.group("bank", CODEC).submit(payment).get();
+            return client.group("bank", CODEC).call(payment).get();
         }
     }
 

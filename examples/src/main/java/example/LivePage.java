@@ -10,12 +10,12 @@ import java.util.function.Consumer;
 
 /** Follows one of the {@link Pages} at a member, and passes on what a live page would push to a browser. */
 final class LivePage implements Changes.Listener {
-    private final TypedGroup<Request, Reply> pages;
+    private final TypedGroup<Request, Object> pages;
     private final String page;
     private final Consumer<Reply.Version> show;
     private long reloadedIndex;
 
-    LivePage(TypedGroup<Request, Reply> pages, String page, Consumer<Reply.Version> show) {
+    LivePage(TypedGroup<Request, Object> pages, String page, Consumer<Reply.Version> show) {
         this.pages = pages;
         this.page = page;
         this.show = show;
@@ -46,8 +46,8 @@ final class LivePage implements Changes.Listener {
     /** A listener has a thread of its own, so it may wait out an outage. */
     @Override
     public void gap(long index) {
-        Reply.Reloaded now = (Reply.Reloaded)
-                pages.within(Duration.ofDays(1)).query(new Request.Reload(page)).join();
+        Pages.Reloaded now =
+                pages.within(Duration.ofDays(1)).call(new Request.Reload(page)).join();
         reloadedIndex = now.index();
         now.newest().ifPresent(show);
     }

@@ -6,9 +6,9 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMap;
 import io.concordat.api.TypedGroup;
-import io.concordat.api.TypedStateMachine;
 import io.concordat.node.TestCluster;
 import io.concordat.records.RecordCodec;
+import io.concordat.records.RecordMachine;
 import io.concordat.services.lock.Election;
 import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
@@ -30,17 +30,17 @@ import java.util.concurrent.ExecutionException;
  *
  * <p>Here a shard is a text file with one number in a line. It could be a partition of an existing stream system.
  */
-public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply> {
-    public static final Codec.Pair<Request, Reply> CODEC = RecordCodec.pair(Request.class, Reply.class);
+public final class Shards extends RecordMachine<Shards.Request> {
+    public static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
     private static final long ALIVE_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** What can be asked. */
     public sealed interface Request {
         /** A worker is alive. */
-        record Alive(String worker) implements Request {}
+        record Alive(String worker) implements Request, Command.Returning<Reply> {}
 
         /** {@code fence} of the planner's leadership: a planner that was replaced can change nothing. */
-        record Assign(long fence, int shard, String worker) implements Request {}
+        record Assign(long fence, int shard, String worker) implements Request, Command.Returning<Reply> {}
 
         /**
          * Under the assignment {@code epoch}, the worker has read up to {@code position}.
@@ -48,9 +48,9 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
          * @param sum of all events before {@code position}. Increments would count events twice when reports overlap,
          *     as those of a paused worker and of its replacement with the same name do
          */
-        record Progress(int shard, long epoch, long position, long sum) implements Request {}
+        record Progress(int shard, long epoch, long position, long sum) implements Request, Command.Returning<Reply> {}
 
-        record Status() implements Request {}
+        record Status() implements Request, Query.Returning<Reply> {}
     }
 
     /** One shard: owner, the number of its assignment, how far it was read, and the sum so far. */
@@ -68,36 +68,36 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
     }
 
     @Override
-    public void open(KeyedState state) {
+    protected void open(KeyedState state, Handlers on) {
         shards = new StateMap<>(state, "shards", RecordCodec.of(Shard.class).asOf(version()));
         alive = new StateMap<>(state, "alive", RecordCodec.of(Long.class));
         fences = new StateMap<>(state, "fences", RecordCodec.of(Long.class));
+        on.command(Request.Alive.class, (worker, context) -> {
+            alive.put(worker.worker(), context.clusterNanos() + ALIVE_NANOS);
+            return reply(true, context.clusterNanos());
+        });
+        on.command(Request.Assign.class, (assign, context) -> reply(changeOwner(assign), context.clusterNanos()));
+        on.command(Request.Progress.class, (done, context) -> reply(advance(done), context.clusterNanos()));
+        on.query(Request.Status.class, (status, context) -> reply(true, context.clusterNanos()));
     }
 
-    @Override
-    protected Reply execute(Request request, Command command) {
-        boolean accepted = false;
-        if (request instanceof Request.Alive worker) {
-            alive.put(worker.worker(), command.clusterNanos() + ALIVE_NANOS);
-            accepted = true;
-        } else if (request instanceof Request.Assign assign && assign.fence() >= fences.getOrDefault("planner", 0L)) {
-            fences.put("planner", assign.fence());
-            Shard old = shards.getOrDefault(key(assign.shard()), new Shard("", 0, 0, 0));
-            shards.put(key(assign.shard()), new Shard(assign.worker(), old.epoch() + 1, old.position(), old.sum()));
-            accepted = true;
-        } else if (request instanceof Request.Progress done) {
-            Shard shard = shards.get(key(done.shard()));
-            accepted = shard != null && shard.epoch() == done.epoch() && shard.position() < done.position();
-            if (accepted) {
-                shards.put(key(done.shard()), new Shard(shard.worker(), shard.epoch(), done.position(), done.sum()));
-            }
+    private boolean changeOwner(Request.Assign assign) {
+        if (assign.fence() < fences.getOrDefault("planner", 0L)) {
+            return false;
         }
-        return reply(accepted, command.clusterNanos());
+        fences.put("planner", assign.fence());
+        Shard old = shards.getOrDefault(key(assign.shard()), new Shard("", 0, 0, 0));
+        shards.put(key(assign.shard()), new Shard(assign.worker(), old.epoch() + 1, old.position(), old.sum()));
+        return true;
     }
 
-    @Override
-    protected Reply answer(Request request, Query query) {
-        return reply(request instanceof Request.Status, query.clusterNanos());
+    private boolean advance(Request.Progress done) {
+        Shard shard = shards.get(key(done.shard()));
+        if (shard == null || shard.epoch() != done.epoch() || shard.position() >= done.position()) {
+            return false;
+        }
+        shards.put(key(done.shard()), new Shard(shard.worker(), shard.epoch(), done.position(), done.sum()));
+        return true;
     }
 
     private Reply reply(boolean accepted, long now) {
@@ -117,7 +117,7 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
     }
 
     /** The planner's work: moves the shards of dead workers, and evens out the others. */
-    static void plan(TypedGroup<Request, Reply> board, int shards, HeldLock leadership) throws InterruptedException {
+    static void plan(TypedGroup<Request, Object> board, int shards, HeldLock leadership) throws InterruptedException {
         while (leadership.isHeld()) {
             try {
                 assign(board, shards, leadership.fence());
@@ -128,20 +128,20 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
         }
     }
 
-    private static void assign(TypedGroup<Request, Reply> board, int shards, long fence)
+    private static void assign(TypedGroup<Request, Object> board, int shards, long fence)
             throws ExecutionException, InterruptedException {
-        Reply now = board.query(new Request.Status()).get();
+        Reply now = board.call(new Request.Status()).get();
         for (int shard = 0; shard < shards && !now.workers().isEmpty(); shard++) {
             Shard known = now.shards().get(shard);
             String best = now.workers().get(shard % now.workers().size());
             if (known == null || !known.worker().equals(best)) {
-                board.submit(new Request.Assign(fence, shard, best)).get();
+                board.call(new Request.Assign(fence, shard, best)).get();
             }
         }
     }
 
     /** A worker's work until it is interrupted: a few lines of each of its shards at a time. */
-    static void work(TypedGroup<Request, Reply> board, String name, List<Path> files)
+    static void work(TypedGroup<Request, Object> board, String name, List<Path> files)
             throws IOException, InterruptedException {
         while (!Thread.currentThread().isInterrupted()) {
             try {
@@ -154,9 +154,9 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
         }
     }
 
-    private static void read(TypedGroup<Request, Reply> board, String name, List<Path> files)
+    private static void read(TypedGroup<Request, Object> board, String name, List<Path> files)
             throws IOException, ExecutionException, InterruptedException {
-        Reply now = board.submit(new Request.Alive(name)).get();
+        Reply now = board.call(new Request.Alive(name)).get();
         for (int number : now.shards().keySet()) {
             Shard shard = now.shards().get(number);
             List<String> lines = Files.readAllLines(files.get(number));
@@ -166,7 +166,7 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
                 long more = lines.subList(from, to).stream()
                         .mapToLong(Long::parseLong)
                         .sum();
-                board.submit(new Request.Progress(number, shard.epoch(), to, shard.sum() + more))
+                board.call(new Request.Progress(number, shard.epoch(), to, shard.sum() + more))
                         .get();
             }
         }
@@ -185,7 +185,7 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
                         .host("shards", Shards::new)
                         .start();
                 LockClient locks = LockClient.of(cluster.group("main"), LockOptions.DEFAULTS)) {
-            TypedGroup<Request, Reply> board = cluster.group("shards", CODEC);
+            TypedGroup<Request, Object> board = cluster.group("shards", CODEC);
             List<Thread> workers = new ArrayList<>();
             List<Election> planners = new ArrayList<>();
             for (String name : List.of("ann", "ben", "cem")) {
@@ -207,7 +207,7 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
             Reply now;
             do {
                 Thread.sleep(500);
-                now = board.query(new Request.Status()).get();
+                now = board.call(new Request.Status()).get();
                 now.shards().forEach((shard, state) -> System.out.println("shard " + shard + ": " + state));
             } while (now.shards().values().stream().mapToLong(Shard::position).sum() < 4_000);
             planners.forEach(Election::close);

@@ -5,23 +5,28 @@ import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.DurableStore;
 import io.concordat.api.KeyRange;
+import io.concordat.api.KeyedState;
 import io.concordat.api.Node;
 import io.concordat.api.Query;
 import io.concordat.api.TypedGroup;
-import io.concordat.api.TypedStateMachine;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.node.RocksDbStore;
 import io.concordat.records.RecordCodec;
+import io.concordat.records.RecordMachine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Counts words in a {@link RocksDbStore}, so there can be more of them than fit into the heap. */
-public final class WordCounts extends TypedStateMachine<WordCounts.Word, Long> {
-    /** As a command it is counted. As a query it asks for its count. */
-    public record Word(String text) {}
+public final class WordCounts extends RecordMachine<WordCounts.Request> {
+    public sealed interface Request {}
 
-    public static final Codec.Pair<Word, Long> CODEC = RecordCodec.pair(Word.class, Long.class);
+    /** Counts one occurrence, and replies with the new count. */
+    public record Word(String text) implements Request, Command.Returning<Long> {}
+
+    public record CountOf(String text) implements Request, Query.Returning<Long> {}
+
+    public static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
 
     private final RocksDbStore store;
 
@@ -36,19 +41,17 @@ public final class WordCounts extends TypedStateMachine<WordCounts.Word, Long> {
     }
 
     @Override
-    protected Long execute(Word word, Command context) {
-        long count = count(word) + 1;
-        store.state().put(Bytes.utf8(word.text()), Bytes.utf8(Long.toString(count)));
-        return count;
+    protected void open(KeyedState state, Handlers on) {
+        on.command(Word.class, (word, context) -> {
+            long count = count(word.text()) + 1;
+            store.state().put(Bytes.utf8(word.text()), Bytes.utf8(Long.toString(count)));
+            return count;
+        });
+        on.query(CountOf.class, (query, context) -> count(query.text()));
     }
 
-    @Override
-    protected Long answer(Word word, Query context) {
-        return count(word);
-    }
-
-    private long count(Word word) {
-        Bytes stored = store.state().get(Bytes.utf8(word.text()));
+    private long count(String word) {
+        Bytes stored = store.state().get(Bytes.utf8(word));
         return stored == null ? 0 : Long.parseLong(stored.toUtf8());
     }
 
@@ -62,9 +65,9 @@ public final class WordCounts extends TypedStateMachine<WordCounts.Word, Long> {
                             .host("words", () -> new WordCounts(store))
                             .start()) {
                 Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // for SIGTERM
-                TypedGroup<Word, Long> words = node.group("words", CODEC);
+                TypedGroup<Request, Object> words = node.group("words", CODEC);
                 System.out.println("start " + start + ": "
-                        + words.submit(new Word("hello")).get());
+                        + words.call(new Word("hello")).get());
                 // An open view keeps replaced data on the disk.
                 try (View view = store.freezeLastBatch()) {
                     System.out.println("different words: " + view.count(KeyRange.all()));

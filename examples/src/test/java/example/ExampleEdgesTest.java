@@ -44,9 +44,9 @@ class ExampleEdgesTest {
     void overlappingReportsCountEachEventOnce() {
         try (TestCluster cluster = TestCluster.raft(1).host("g", Shards::new).start()) {
             var board = cluster.group("g", Shards.CODEC);
-            board.submit(new Shards.Request.Assign(1, 0, "ann")).join();
-            board.submit(new Shards.Request.Progress(0, 1, 30, 30)).join();
-            assertThat(board.submit(new Shards.Request.Progress(0, 1, 50, 50))
+            board.call(new Shards.Request.Assign(1, 0, "ann")).join();
+            board.call(new Shards.Request.Progress(0, 1, 30, 30)).join();
+            assertThat(board.call(new Shards.Request.Progress(0, 1, 50, 50))
                             .join()
                             .shards())
                     .containsEntry(0, new Shards.Shard("ann", 1, 50, 50));
@@ -57,14 +57,14 @@ class ExampleEdgesTest {
     void afterAGapALivePageShowsTheNewestVersionAndNoOlderOne() throws Exception {
         try (TestCluster cluster = TestCluster.raft(1).host("g", Pages::new).start()) {
             var pages = cluster.group("g", Pages.CODEC);
-            pages.submit(new Pages.Request.Write("news", "ann", 0, "one")).join();
-            pages.submit(new Pages.Request.Write("news", "ann", 1, "two")).join();
+            pages.call(new Pages.Request.Write("news", "ann", 0, "one")).join();
+            pages.call(new Pages.Request.Write("news", "ann", 1, "two")).join();
             var shown = new LinkedBlockingQueue<String>();
             LivePage live = new LivePage(pages, "news", version -> shown.add(version.text()));
             live.gap(1);
             AutoCloseable reader = cluster.node(1).listen("g", 0, live);
-            pages.submit(new Pages.Request.Write("sport", "ann", 0, "other")).join();
-            pages.submit(new Pages.Request.Write("news", "ann", 2, "three")).join();
+            pages.call(new Pages.Request.Write("sport", "ann", 0, "other")).join();
+            pages.call(new Pages.Request.Write("news", "ann", 2, "three")).join();
             assertThat(List.of(shown.take(), shown.take())).containsExactly("two", "three");
             reader.close();
         }

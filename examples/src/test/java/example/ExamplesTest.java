@@ -81,7 +81,8 @@ class ExamplesTest {
                 random -> new Shards.Request.Status(),
                 () -> {
                     Map<Integer, Shards.Shard> before = new HashMap<>();
-                    return (request, reply) -> {
+                    return (request, result) -> {
+                        Shards.Reply reply = (Shards.Reply) result;
                         if (request instanceof Shards.Request.Progress done && reply.accepted()) {
                             Shards.Shard old = before.get(done.shard());
                             Shards.Shard now = reply.shards().get(done.shard());

@@ -46,7 +46,7 @@ class MovingLedgerTest {
     /** Begins with 2,500 accounts, each with its number as its balance. */
     private static class FirstVersion extends TypedStateMachine<Request, Long> {
         FirstVersion() {
-            super(MovingLedger.CODEC);
+            super(RecordCodec.pair(Request.class, Long.class));
         }
 
         @Override
@@ -117,30 +117,30 @@ class MovingLedgerTest {
                         .set("client.timeout", "120s")
                         .host("ledger", FirstVersion::new)
                         .start()) {
-            TypedGroup<Request, Long> ledger = cluster.group("ledger", MovingLedger.CODEC);
-            ledger.submit(new Add("a0", 0)).get();
+            TypedGroup<Request, Object> ledger = cluster.group("ledger", MovingLedger.CODEC);
+            ledger.call(new Add("a0", 0)).get();
             deploy(cluster, member -> convertingInOpen(stores.of("m" + member)));
             assertThatThrownBy(cluster::upgrade).hasMessageContaining("open() must not write to the durable store");
 
             deploy(cluster, member -> new MovingLedger(stores.of("m" + member)));
             cluster.upgrade();
-            assertThat(ledger.submit(new Add("a999", 1)).get()).isEqualTo(1_000);
+            assertThat(ledger.call(new Add("a999", 1)).get()).isEqualTo(1_000);
             assertThat(takeWarnings())
                     .anyMatch(line -> line.contains("2500 entries of 'balances'"))
                     .anyMatch(line -> line.contains("begins empty, and 1 entries"));
-            assertThat(ledger.submit(new Move()).get()).isEqualTo(1_499);
+            assertThat(ledger.call(new Move()).get()).isEqualTo(1_499);
             cluster.stop(1);
             cluster.start(1);
             assertThatThrownBy(
-                            () -> ledger.submit(new Add("a1", Long.MAX_VALUE)).get())
+                            () -> ledger.call(new Add("a1", Long.MAX_VALUE)).get())
                     .hasMessageContaining("FAILED");
-            assertThat(ledger.submit(new Move()).get()).isEqualTo(499);
-            assertThat(ledger.submit(new Move()).get()).isZero();
+            assertThat(ledger.call(new Move()).get()).isEqualTo(499);
+            assertThat(ledger.call(new Move()).get()).isZero();
             cluster.assertEqualStates();
 
             takeWarnings();
             cluster.set("limits.sessions", "50000");
-            assertThat(ledger.query(new Balance("a999")).get()).isEqualTo(1_000);
+            assertThat(ledger.call(new Balance("a999")).get()).isEqualTo(1_000);
             assertThat(takeWarnings()).isEmpty();
             StateMap<Long> moved = new StateMap<>(stores.of("m1").state(), "balances", RecordCodec.of(Long.class));
             assertThat(moved.entries(KeyRange.all()))

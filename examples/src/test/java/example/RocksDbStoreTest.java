@@ -159,7 +159,7 @@ class RocksDbStoreTest {
                         .host("words", () -> new WordCounts(store))
                         .start()) {
             return new TypedGroup<>(node.group("words"), WordCounts.CODEC)
-                    .submit(WORD)
+                    .call(WORD)
                     .get();
         }
     }
@@ -180,7 +180,7 @@ class RocksDbStoreTest {
                 .host("words", () -> new WordCounts(store))
                 .start()) {
             return new TypedGroup<>(node.group("words"), WordCounts.CODEC)
-                    .submit(WORD)
+                    .call(WORD)
                     .get();
         }
     }
@@ -197,11 +197,11 @@ class RocksDbStoreTest {
                         .host("words", () -> new WordCounts(first))
                         .start();
                 ConcordatAdmin admin = ConcordatAdmin.connect(home.resolve("old/admin.toml"))) {
-            TypedGroup<Word, Long> words = new TypedGroup<>(node.group("words"), WordCounts.CODEC);
-            assertThat(words.submit(WORD).get()).isEqualTo(1);
+            TypedGroup<WordCounts.Request, Object> words = new TypedGroup<>(node.group("words"), WordCounts.CODEC);
+            assertThat(words.call(WORD).get()).isEqualTo(1);
             // More than one piece.
             for (String letter : List.of("a", "b", "c", "d", "e")) {
-                words.submit(new Word(letter.repeat(250_000))).get();
+                words.call(new Word(letter.repeat(250_000))).get();
             }
             admin.within(Duration.ofMinutes(2)).backup(backup);
         }
@@ -239,7 +239,7 @@ class RocksDbStoreTest {
                     return () -> new WordCounts(store);
                 });
         try (TestCluster cluster = builder.start()) {
-            assertThat(cluster.group("words", WordCounts.CODEC).submit(WORD).get())
+            assertThat(cluster.group("words", WordCounts.CODEC).call(WORD).get())
                     .isEqualTo(1);
             cluster.addMember();
         }
@@ -289,7 +289,7 @@ class RocksDbStoreTest {
             for (int round = 0; round < 2; round++) {
                 cluster.createGroups("words", List.of("tenant"));
                 assertThat(cluster.group("tenant", WordCounts.CODEC)
-                                .submit(WORD)
+                                .call(WORD)
                                 .get())
                         .isEqualTo(1);
                 used.add(all.of("tenant"));
@@ -305,9 +305,10 @@ class RocksDbStoreTest {
     @Test
     void aMachineOnTheStoreRunsInTheSimulator() {
         Workload.Source words = random -> WordCounts.CODEC.requests().encode(new Word("w" + random.below(9)));
+        Workload.Source counts = random -> WordCounts.CODEC.requests().encode(new WordCounts.CountOf("w" + random.below(9)));
         RocksDbStore unused = open("unused");
         SimulationResult result = Simulation.of(new RaftFactory())
-                .machine(() -> new WordCounts(unused), words, words)
+                .machine(() -> new WordCounts(unused), words, counts)
                 .machinesPerMember(() -> {
                     RocksDbStore store = open("member-" + stores.size());
                     return () -> new WordCounts(store);

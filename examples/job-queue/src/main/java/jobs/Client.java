@@ -8,15 +8,15 @@ public final class Client {
         try (ConcordatClient client = ConcordatClient.connect(Path.of(args[0]))) {
             var queue = client.group("jobs", JobQueue.CODEC);
             var reply = switch (args[1]) {
-                case "add" -> queue.submit(new JobQueue.Add(args[2]));
-                case "take" -> queue.submit(new JobQueue.Take());
-                case "waiting" -> queue.query(new JobQueue.Waiting());
-                case "cancel" -> queue.submit(new JobQueue.Cancel(Long.parseLong(args[2])));
+                case "add" -> queue.call(new JobQueue.Add(args[2]));
+                case "take" -> queue.call(new JobQueue.Take());
+                case "waiting" -> queue.call(new JobQueue.Waiting());
+                case "cancel" -> queue.call(new JobQueue.Cancel(Long.parseLong(args[2])));
                 case "deadline" ->
-                    queue.submit(new JobQueue.Deadline(Long.parseLong(args[2]), Integer.parseInt(args[3])));
+                    queue.call(new JobQueue.Deadline(Long.parseLong(args[2]), Integer.parseInt(args[3])));
                 default -> throw new IllegalArgumentException("unknown request: " + args[1]);
             };
-            System.out.println(reply.get().jobs());
+            System.out.println(reply.get());
         }
     }
 }

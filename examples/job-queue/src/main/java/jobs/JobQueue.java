@@ -8,33 +8,31 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.SortedStateMap;
 import io.concordat.api.StateMap;
-import io.concordat.api.TypedStateMachine;
 import io.concordat.records.RecordCodec;
+import io.concordat.records.RecordMachine;
 import io.concordat.records.Since;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-public class JobQueue extends TypedStateMachine<JobQueue.Request, JobQueue.Reply> {
+public class JobQueue extends RecordMachine<JobQueue.Request> {
     public sealed interface Request {}
 
-    public record Add(String task) implements Request {}
+    public record Add(String task) implements Request, Command.Returning<Job> {}
 
-    public record Take() implements Request {}
+    public record Take() implements Request, Command.Returning<Optional<Job>> {}
 
-    public record Waiting() implements Request {}
-
-    @Since("2")
-    public record Cancel(long number) implements Request {}
+    public record Waiting() implements Request, Query.Returning<List<Job>> {}
 
     @Since("2")
-    public record Deadline(long number, int seconds) implements Request {}
+    public record Cancel(long number) implements Request, Command.Returning<Optional<Job>> {}
+
+    @Since("2")
+    public record Deadline(long number, int seconds) implements Request, Command.Returning<Void> {}
 
     public record Job(long number, String task) {}
 
-    /** The jobs that a request has added, removed or found. */
-    public record Reply(List<Job> jobs) {}
-
-    public static final Codec.Pair<Request, Reply> CODEC = RecordCodec.pair(Request.class, Reply.class);
+    public static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
 
     protected SortedStateMap<Long, Job> waiting;
     private StateMap<Long> counts;
@@ -44,42 +42,30 @@ public class JobQueue extends TypedStateMachine<JobQueue.Request, JobQueue.Reply
     }
 
     @Override
-    public void open(KeyedState state) {
+    protected void open(KeyedState state, Handlers on) {
         waiting = StateMap.sorted(state, "waiting", KeyCodec.LONG, RecordCodec.of(Job.class).asOf(version()));
         counts = new StateMap<>(state, "counts", RecordCodec.of(Long.class));
-    }
-
-    @Override
-    protected Reply execute(Request command, Command context) {
-        if (command instanceof Add add) {
-            return add(add);
-        }
-        if (command instanceof Take) {
+        on.command(Add.class, (add, context) -> add(add));
+        on.command(Take.class, (take, context) -> {
             Map.Entry<Long, Job> oldest = waiting.first(KeyRange.all());
-            return oldest == null ? new Reply(List.of()) : remove(oldest.getKey());
-        }
-        throw new IllegalArgumentException(command + " is a query");
+            return oldest == null ? Optional.empty() : remove(oldest.getKey());
+        });
+        on.query(Waiting.class, (query, context) -> {
+            List<Map.Entry<Long, Job>> oldest = waiting.entries(KeyRange.all().limit(100));
+            return oldest.stream().map(Map.Entry::getValue).toList();
+        });
     }
 
-    protected Reply add(Add add) {
+    protected Job add(Add add) {
         Job job = new Job(counts.getOrDefault("added", 0L) + 1, add.task());
         counts.put("added", job.number());
         waiting.put(job.number(), job);
-        return new Reply(List.of(job));
+        return job;
     }
 
-    protected Reply remove(long number) {
+    protected Optional<Job> remove(long number) {
         Job job = waiting.get(number);
         waiting.remove(number);
-        return new Reply(job == null ? List.of() : List.of(job));
-    }
-
-    @Override
-    protected Reply answer(Request query, Query context) {
-        if (!(query instanceof Waiting)) {
-            throw new IllegalArgumentException(query + " is a command");
-        }
-        List<Map.Entry<Long, Job>> oldest = waiting.entries(KeyRange.all().limit(100));
-        return new Reply(oldest.stream().map(Map.Entry::getValue).toList());
+        return Optional.ofNullable(job);
     }
 }

@@ -1,10 +1,8 @@
 package jobs;
 
-import io.concordat.api.Command;
 import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateTimers;
-import java.util.List;
 
 public final class JobQueueV2 extends JobQueue {
     private final String version;
@@ -20,19 +18,14 @@ public final class JobQueueV2 extends JobQueue {
     }
 
     @Override
-    public void open(KeyedState state) {
-        super.open(state);
+    protected void open(KeyedState state, Handlers on) {
+        super.open(state, on);
         deadlines = new StateTimers(state, "deadlines");
-    }
-
-    @Override
-    protected Reply execute(Request command, Command context) {
-        if (command instanceof Deadline deadline) {
+        on.command(Cancel.class, (cancel, context) -> remove(cancel.number()));
+        on.voidCommand(Deadline.class, (deadline, context) -> {
             long due = context.clusterNanos() + deadline.seconds() * 1_000_000_000L;
             deadlines.set(Long.toString(deadline.number()), due);
-            return new Reply(List.of());
-        }
-        return command instanceof Cancel cancel ? remove(cancel.number()) : super.execute(command, context);
+        });
     }
 
     @Override
@@ -48,7 +41,7 @@ public final class JobQueueV2 extends JobQueue {
                 return; // since 2.1: the job was taken in time
             }
             Add alert = new Add("alert: " + late.task());
-            publishChange(due, alert, add(alert)); // listeners get it like a command
+            publish(due, alert, add(alert)); // listeners get it like a command
         });
     }
 }

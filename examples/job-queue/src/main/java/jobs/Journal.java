@@ -9,11 +9,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import jobs.JobQueue.Reply;
 import jobs.JobQueue.Request;
 
 /** Writes one line for each batch of changes. The line begins with the index of the batch. */
-public record Journal(Path file) implements TypedChanges.Listener<Request, Reply> {
+public record Journal(Path file) implements TypedChanges.Listener<Request, Object> {
     public static void main(String[] args) throws Exception {
         Journal journal = new Journal(Path.of(args[1]));
         try (ConcordatClient client = ConcordatClient.connect(Path.of(args[0]))) {
@@ -23,9 +22,9 @@ public record Journal(Path file) implements TypedChanges.Listener<Request, Reply
     }
 
     @Override
-    public void applied(TypedChanges<Request, Reply> batch) {
+    public void applied(TypedChanges<Request, Object> batch) {
         StringBuilder text = new StringBuilder();
-        batch.changes().forEach(change -> text.append(" " + change.command() + " -> " + change.reply().jobs()));
+        batch.changes().forEach(change -> text.append(" " + change.command() + " -> " + change.reply()));
         append(batch.index(), text.toString());
     }
 

@@ -3,7 +3,7 @@ package jobs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.concordat.node.TestCluster;
-import java.util.List;
+import java.util.Optional;
 import jobs.JobQueue.Add;
 import jobs.JobQueue.Job;
 import jobs.JobQueue.Take;
@@ -14,12 +14,12 @@ class JobQueueTest {
     void aJobSurvivesTheLeaderAndIsTakenOnce() throws Exception {
         try (TestCluster cluster = TestCluster.raft(3).host("jobs", JobQueue::new).start()) {
             var queue = cluster.group("jobs", JobQueue.CODEC);
-            queue.submit(new Add("resize")).get();
+            queue.call(new Add("resize")).get();
 
             cluster.stop(cluster.leader("jobs"));
 
-            assertEquals(List.of(new Job(1, "resize")), queue.submit(new Take()).get().jobs());
-            assertEquals(List.of(), queue.submit(new Take()).get().jobs());
+            assertEquals(Optional.of(new Job(1, "resize")), queue.call(new Take()).get());
+            assertEquals(Optional.empty(), queue.call(new Take()).get());
         }
     }
 }

@@ -20,16 +20,16 @@ public final class LedgerMember {
                 .start()) {
             Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // for SIGTERM
             System.out.println("ready " + node.id());
-            TypedGroup<Ledger.Request, Long> ledger = node.group("ledger", Ledger.CODEC);
+            TypedGroup<Ledger.Request, Object> ledger = node.group("ledger", Ledger.CODEC);
             for (Scanner requests = new Scanner(System.in); requests.hasNextLine(); ) {
                 String[] words = requests.nextLine().split(" ");
                 long answer =
                         switch (words[0]) {
                             case "add" ->
-                                ledger.submit(new Ledger.Add(words[1], Long.parseLong(words[2])))
+                                ledger.call(new Ledger.Add(words[1], Long.parseLong(words[2])))
                                         .get();
                             case "get" ->
-                                ledger.query(new Ledger.Balance(words[1])).get();
+                                ledger.call(new Ledger.Balance(words[1])).get();
                             default -> node.status("ledger").leader();
                         };
                 System.out.println(answer);

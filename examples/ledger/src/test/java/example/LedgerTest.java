@@ -1,7 +1,6 @@
 package example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.concordat.api.TypedGroup;
 import io.concordat.node.TestCluster;
@@ -10,7 +9,6 @@ import io.concordat.simulation.Simulation;
 import io.concordat.simulation.Workload;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 
 class LedgerTest {
@@ -19,13 +17,11 @@ class LedgerTest {
         try (TestCluster cluster =
                 TestCluster.raft(3).host("ledger", Ledger::new).start()) {
             cluster.group("ledger", Ledger.CODEC)
-                    .submit(new Ledger.Add("alice", 5))
+                    .call(new Ledger.Add("alice", 5))
                     .get();
             cluster.stop(cluster.leader("ledger"));
-            TypedGroup<Ledger.Request, Long> ledger = cluster.group("ledger", Ledger.CODEC);
-            assertThrows(ExecutionException.class, ledger.query(new Ledger.Add("alice", 1))::get);
-            assertThrows(ExecutionException.class, ledger.submit(new Ledger.Balance("alice"))::get);
-            assertEquals(5, ledger.query(new Ledger.Balance("alice")).get());
+            TypedGroup<Ledger.Request, Object> ledger = cluster.group("ledger", Ledger.CODEC);
+            assertEquals(5, ledger.call(new Ledger.Balance("alice")).get());
         }
     }
 

@@ -14,7 +14,7 @@ import org.springframework.web.bind.annotation.RestController;
 /** Any process takes any request: the client finds the leader, and a command is executed once. */
 @RestController
 class TicketController {
-    private final TypedGroup<Tickets.Request, Long> tickets;
+    private final TypedGroup<Tickets.Request, Object> tickets;
 
     TicketController(ConcordatClient client) {
         tickets = client.group(Tickets.GROUP, Tickets.CODEC);
@@ -22,12 +22,12 @@ class TicketController {
 
     @PostMapping("/events/{event}/tickets")
     long buy(@PathVariable String event) {
-        return tickets.submit(new Tickets.Buy(event)).join();
+        return tickets.call(new Tickets.Buy(event)).join();
     }
 
     @GetMapping("/events/{event}/sold")
     long sold(@PathVariable String event) {
-        return tickets.query(new Tickets.CountSold(event)).join();
+        return tickets.call(new Tickets.CountSold(event)).join();
     }
 
     /** The message says whether the command was refused or may have been executed. */

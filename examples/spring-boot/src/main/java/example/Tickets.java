@@ -5,42 +5,32 @@ import io.concordat.api.Command;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMap;
-import io.concordat.api.TypedStateMachine;
 import io.concordat.records.RecordCodec;
+import io.concordat.records.RecordMachine;
 
 /** Gives each buyer the next ticket number of an event. */
-public final class Tickets extends TypedStateMachine<Tickets.Request, Long> {
+public final class Tickets extends RecordMachine<Tickets.Request> {
     public sealed interface Request {}
 
-    public record Buy(String event) implements Request {}
+    public record Buy(String event) implements Request, Command.Returning<Long> {}
 
-    public record CountSold(String event) implements Request {}
+    public record CountSold(String event) implements Request, Query.Returning<Long> {}
 
     public static final String GROUP = "tickets";
-    public static final Codec.Pair<Request, Long> CODEC = RecordCodec.pair(Request.class, Long.class);
-
-    @SuppressWarnings("NullAway.Init") // open comes before every other call
-    private StateMap<Long> sold;
+    public static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
 
     public Tickets() {
         super(CODEC);
     }
 
     @Override
-    public void open(KeyedState state) {
-        sold = new StateMap<>(state, "sold", RecordCodec.of(Long.class));
-    }
-
-    @Override
-    protected Long execute(Request request, Command context) {
-        Buy buy = (Buy) request; // any other command fails, and changes nothing
-        long number = sold.getOrDefault(buy.event(), 0L) + 1;
-        sold.put(buy.event(), number);
-        return number;
-    }
-
-    @Override
-    protected Long answer(Request request, Query context) {
-        return sold.getOrDefault(((CountSold) request).event(), 0L);
+    protected void open(KeyedState state, Handlers on) {
+        var sold = new StateMap<>(state, "sold", RecordCodec.of(Long.class));
+        on.command(Buy.class, (buy, context) -> {
+            long number = sold.getOrDefault(buy.event(), 0L) + 1;
+            sold.put(buy.event(), number);
+            return number;
+        });
+        on.query(CountSold.class, (count, context) -> sold.getOrDefault(count.event(), 0L));
     }
 }

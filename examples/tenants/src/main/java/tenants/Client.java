@@ -10,13 +10,14 @@ public final class Client {
 
     public static void main(String[] args) throws Exception {
         try (ConcordatClient client = ConcordatClient.connect(Path.of(args[0]))) {
-            TypedGroup<Metadata.Request, Metadata.Entry> tenant = client.group(args[1], Metadata.CODEC);
-            Metadata.Entry entry = args[2].equals("put")
-                    ? tenant.submit(new Metadata.Put(args[3], args[4])).get()
-                    : tenant.readingAt(Integer.parseInt(args[4]))
-                            .query(new Metadata.Get(args[3]))
-                            .get();
-            System.out.println(entry);
+            TypedGroup<Metadata.Request, Object> tenant = client.group(args[1], Metadata.CODEC);
+            if (args[2].equals("put")) {
+                long revision = tenant.call(new Metadata.Put(args[3], args[4])).get();
+                System.out.println("revision " + revision);
+            } else {
+                var replica = tenant.readingAt(Integer.parseInt(args[4]));
+                System.out.println(replica.call(new Metadata.Get(args[3])).get());
+            }
         }
     }
 }

@@ -5,52 +5,43 @@ import io.concordat.api.Command;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMap;
-import io.concordat.api.TypedStateMachine;
 import io.concordat.records.RecordCodec;
+import io.concordat.records.RecordMachine;
 
 /** The metadata of one tenant: values by path, and a revision that counts the writes. */
-public final class Metadata extends TypedStateMachine<Metadata.Request, Metadata.Entry> {
+public final class Metadata extends RecordMachine<Metadata.Request> {
     /** Each tenant is a group of this type. */
     public static final String TYPE = "tenant";
 
-    public static final Codec.Pair<Request, Entry> CODEC = RecordCodec.pair(Request.class, Entry.class);
+    public static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
 
     public sealed interface Request {}
 
-    public record Put(String path, String value) implements Request {}
+    /** Replies with the new revision. */
+    public record Put(String path, String value) implements Request, Command.Returning<Long> {}
 
-    public record Get(String path) implements Request {}
+    public record Get(String path) implements Request, Query.Returning<Entry> {}
 
-    /** {@code value} is empty for an unknown path, and in the reply to a write. */
+    /** {@code value} is empty for an unknown path. */
     public record Entry(String value, long revision) {}
-
-    private StateMap<String> values;
-    private StateMap<Long> counts;
 
     public Metadata() {
         super(CODEC);
     }
 
     @Override
-    public void open(KeyedState state) {
-        values = new StateMap<>(state, "values", Codec.UTF8);
-        counts = new StateMap<>(state, "counts", RecordCodec.of(Long.class));
-    }
-
-    @Override
-    protected Entry execute(Request request, Command context) {
-        Put put = (Put) request; // any other command fails, and changes nothing
-        values.put(put.path(), put.value());
-        counts.put("writes", revision() + 1);
-        return new Entry("", revision());
-    }
-
-    @Override
-    protected Entry answer(Request request, Query context) {
-        return new Entry(values.getOrDefault(((Get) request).path(), ""), revision());
-    }
-
-    private long revision() {
-        return counts.getOrDefault("writes", 0L);
+    protected void open(KeyedState state, Handlers on) {
+        var values = new StateMap<>(state, "values", Codec.UTF8);
+        var counts = new StateMap<>(state, "counts", RecordCodec.of(Long.class));
+        on.command(Put.class, (put, context) -> {
+            long revision = counts.getOrDefault("writes", 0L) + 1;
+            values.put(put.path(), put.value());
+            counts.put("writes", revision);
+            return revision;
+        });
+        on.query(Get.class, (get, context) -> {
+            String value = values.getOrDefault(get.path(), "");
+            return new Entry(value, counts.getOrDefault("writes", 0L));
+        });
     }
 }

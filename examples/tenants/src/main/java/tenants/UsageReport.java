@@ -13,12 +13,12 @@ public record UsageReport(Node node, String tenant, Consumer<Line> billing) impl
 
     @Override
     public void run(long fence) throws Exception {
-        TypedGroup<Metadata.Request, Metadata.Entry> group = node.group(tenant, Metadata.CODEC);
+        TypedGroup<Metadata.Request, Object> group = node.group(tenant, Metadata.CODEC);
         long reported = -1;
         while (true) {
             Instant now = Instant.now();
             // No message is needed: a job starts only when its member has executed all acknowledged commands.
-            long writes = group.queryStale(new Metadata.Get(""), 0).get().revision();
+            long writes = group.callStale(new Metadata.Get(""), 0).get().revision();
             if (writes != reported) {
                 billing.accept(new Line(now, tenant, fence, writes));
                 reported = writes;

@@ -33,7 +33,7 @@ class MetadataTest {
             }
             long first = lines.take().fence();
             cluster.group("acme", Metadata.CODEC)
-                    .submit(new Metadata.Put("/owner", "alice"))
+                    .call(new Metadata.Put("/owner", "alice"))
                     .get();
             lines.clear();
             cluster.stop(cluster.leader("acme"));
@@ -47,14 +47,14 @@ class MetadataTest {
     void aReplicaServesATenantAndANameThatIsUsedAgainBeginsEmpty() throws Exception {
         try (TestCluster cluster = start()) {
             int replica = cluster.addLearner();
-            TypedGroup<Metadata.Request, Metadata.Entry> acme = cluster.group("acme", Metadata.CODEC);
-            acme.submit(new Metadata.Put("/owner", "alice")).get();
+            TypedGroup<Metadata.Request, Object> acme = cluster.group("acme", Metadata.CODEC);
+            acme.call(new Metadata.Put("/owner", "alice")).get();
             Metadata.Get owner = new Metadata.Get("/owner");
-            assertEquals("alice", acme.readingAt(replica).query(owner).get().value());
+            assertEquals("alice", acme.readingAt(replica).call(owner).get().value());
 
             cluster.removeGroups(List.of("acme"));
             cluster.createGroups(Metadata.TYPE, List.of("acme"));
-            assertEquals(new Metadata.Entry("", 0), cluster.group("acme", Metadata.CODEC).query(owner).get());
+            assertEquals(new Metadata.Entry("", 0), cluster.group("acme", Metadata.CODEC).call(owner).get());
         }
     }
 }

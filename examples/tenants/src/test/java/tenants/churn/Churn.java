@@ -128,7 +128,7 @@ public final class Churn {
         }
     }
 
-    private TypedGroup<Metadata.Request, Metadata.Entry> tenant(String name) {
+    private TypedGroup<Metadata.Request, Object> tenant(String name) {
         return client.group(name, Metadata.CODEC);
     }
 
@@ -141,7 +141,7 @@ public final class Churn {
     private void create(List<String> names) {
         repeated(() -> admin.createGroups(Metadata.TYPE, names));
         names.stream()
-                .map(name -> tenant(name).submit(new Metadata.Put("/data", VALUE)))
+                .map(name -> tenant(name).call(new Metadata.Put("/data", VALUE)))
                 .toList()
                 .forEach(CompletableFuture::join);
     }
@@ -200,19 +200,19 @@ public final class Churn {
     }
 
     private boolean replicaServes(String name) {
-        Metadata.Entry read = tenant(name).readingAt(replica).query(new Metadata.Get("/data")).join();
+        Metadata.Entry read = tenant(name).readingAt(replica).call(new Metadata.Get("/data")).join();
         return read.equals(new Metadata.Entry(VALUE, 1));
     }
 
     /** A reader cannot tell who has answered. Without voters it can only be the replica. */
     private void readWithoutVoters() {
         boolean alive = members.allAlive();
-        steady.forEach(each -> tenant(each.getName()).readingAt(replica).query(new Metadata.Get("")).join());
+        steady.forEach(each -> tenant(each.getName()).readingAt(replica).call(new Metadata.Get("")).join());
         IntStream.range(1, replica).forEach(members::kill);
         long current = steady.stream()
                 .filter(each -> {
-                    TypedGroup<Metadata.Request, Metadata.Entry> group = tenant(each.getName());
-                    return group.readingAt(replica).queryStale(new Metadata.Get(""), 0).join().revision()
+                    TypedGroup<Metadata.Request, Object> group = tenant(each.getName());
+                    return group.readingAt(replica).callStale(new Metadata.Get(""), 0).join().revision()
                             == each.acknowledged;
                 })
                 .count();

@@ -20,10 +20,10 @@ final class SteadyTenant extends Thread {
     volatile long acknowledged;
     volatile boolean ends;
 
-    private final TypedGroup<Metadata.Request, Metadata.Entry> group;
+    private final TypedGroup<Metadata.Request, Object> group;
     private final int replica;
 
-    SteadyTenant(String name, TypedGroup<Metadata.Request, Metadata.Entry> group, int replica) {
+    SteadyTenant(String name, TypedGroup<Metadata.Request, Object> group, int replica) {
         super(name);
         this.group = group;
         this.replica = replica;
@@ -45,7 +45,7 @@ final class SteadyTenant extends Thread {
 
     private void writeAndRead(String value) {
         long began = System.nanoTime();
-        long revision = group.submit(new Metadata.Put("/last", value)).join().revision();
+        long revision = group.call(new Metadata.Put("/last", value)).join();
         longestMillis.accumulateAndGet((System.nanoTime() - began) / 1_000_000, Math::max);
         boolean once = revision == acknowledged + 1;
         acknowledged = revision;
@@ -56,6 +56,6 @@ final class SteadyTenant extends Thread {
     }
 
     private Metadata.Entry readBack() {
-        return group.readingAt(replica).query(new Metadata.Get("/last")).join();
+        return group.readingAt(replica).call(new Metadata.Get("/last")).join();
     }
 }

@@ -73,7 +73,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>{@code
  * try (TestCluster cluster = TestCluster.pbft(4).host("ledger", Ledger::new).start()) {
- *     cluster.group("ledger", Ledger.CODEC).submit(new Transfer("alice", "bob", 100)).get();
+ *     cluster.group("ledger", Ledger.CODEC).call(new Ledger.Add("alice", 5)).get();
  *     cluster.stop(cluster.leader("ledger"));
  * }
  * }</pre>

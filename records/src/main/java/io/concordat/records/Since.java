@@ -11,7 +11,7 @@ import java.lang.annotation.Target;
  * component of a record. All versions can then share their records. An earlier version treats the marked part exactly
  * as the earlier program did, which did not have it: see {@link RecordCodec#asOf}.
  *
- * <pre>{@code @Since("2") record Cancel(String id) implements Request {}}</pre>
+ * <pre>{@code @Since("2") record Cancel(String id) implements Request, Command.Returning<Void> {}}</pre>
  *
  * <p>{@link RecordCodec#of} refuses this annotation where it could have no effect: on a field of a JavaBean, or in a
  * record with its own deserializer or {@code JsonCreator}.

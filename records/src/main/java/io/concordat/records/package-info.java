@@ -1,5 +1,6 @@
 /**
- * Codecs for records and sealed interfaces: see {@link io.concordat.records.RecordCodec}.
+ * State machines whose requests are records, and their codecs: see {@link io.concordat.records.RecordMachine} and
+ * {@link io.concordat.records.RecordCodec}.
  *
  * <p>The format is CBOR. A program in another language must follow these rules:
  *

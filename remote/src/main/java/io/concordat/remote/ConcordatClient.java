@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * try (ConcordatClient client = ConcordatClient.connect(Path.of("c/client.toml"))) {
  *     client.locks().acquire("orders/42", Duration.ofSeconds(5));
- *     client.group("ledger", Ledger.CODEC).submit(new Transfer("alice", "bob", 100)).get();
+ *     client.group("ledger", Ledger.CODEC).call(new Ledger.Add("alice", 5)).get();
  * }
  * }</pre>
  *

@@ -54,7 +54,7 @@ final class TutorialShell implements AutoCloseable {
         }
         assertThat(withoutIndexes(output.getOut().substring(before).lines()))
                 .as(command)
-                .filteredOn(line -> line.contains("[Job[") || line.equals("[]"))
+                .filteredOn(line -> line.contains("Job[") || line.equals("null"))
                 .isEqualTo(withoutIndexes(expected.stream()));
     }
 
@@ -162,7 +162,7 @@ final class TutorialShell implements AutoCloseable {
         Path journal = home.resolve("journal.txt");
         StarterTest.await(() -> lines(journal).stream().anyMatch(line -> line.contains("alert: backup")));
         List<String> changes = withoutIndexes(lines(journal).stream());
-        assertThat(changes).filteredOn(line -> line.contains("[Job[")).doesNotHaveDuplicates();
+        assertThat(changes).filteredOn(line -> line.contains("Job[")).doesNotHaveDuplicates();
         assertThat(changes).anyMatch(line -> line.startsWith("Cancel[number=3]"));
     }
 

@@ -1,5 +1,6 @@
 package io.concordat.acceptance.changes;
 
+import io.concordat.api.Command;
 import io.concordat.api.TypedGroup;
 import io.concordat.records.RecordCodec;
 import io.concordat.remote.ConcordatClient;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -22,40 +24,38 @@ public final class JobLoad {
 
     public sealed interface Request {}
 
-    public record Add(String task) implements Request {}
+    public record Add(String task) implements Request, Command.Returning<Job> {}
 
-    public record Take() implements Request {}
+    public record Take() implements Request, Command.Returning<Optional<Job>> {}
 
     public record Job(long number, String task) {}
-
-    public record Reply(List<Job> jobs) {}
 
     private JobLoad() {}
 
     /** {@code args[0]}: the directory of the cluster. */
     public static void main(String[] args) throws Exception {
         try (ConcordatClient client = ConcordatClient.connect(Path.of(args[0], "client.toml"))) {
-            TypedGroup<Request, Reply> queue = client.group("jobs", RecordCodec.pair(Request.class, Reply.class))
+            TypedGroup<Request, Object> queue = client.group("jobs", RecordCodec.calls(Request.class))
                     .within(Duration.ofMinutes(2));
             for (int sent = 0; Files.notExists(Path.of(args[0], "over")); sent += AT_ONCE) {
                 print(
                         "added",
-                        IntStream.range(sent, sent + AT_ONCE).mapToObj(task -> queue.submit(new Add("load-" + task))));
+                        IntStream.range(sent, sent + AT_ONCE).mapToObj(task -> queue.call(new Add("load-" + task)).thenApply(Optional::of)));
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
             int taken;
             do {
                 taken = print(
-                        "taken", Stream.generate(() -> queue.submit(new Take())).limit(AT_ONCE));
+                        "taken", Stream.generate(() -> queue.call(new Take())).limit(AT_ONCE));
             } while (taken > 0);
         }
     }
 
     /** Returns the number of jobs in the replies. */
-    private static int print(String verb, Stream<CompletableFuture<Reply>> commands) {
-        List<CompletableFuture<Reply>> sent = commands.toList();
+    private static int print(String verb, Stream<CompletableFuture<Optional<Job>>> commands) {
+        List<CompletableFuture<Optional<Job>>> sent = commands.toList();
         List<Job> jobs =
-                sent.stream().flatMap(reply -> reply.join().jobs().stream()).toList();
+                sent.stream().flatMap(reply -> reply.join().stream()).toList();
         jobs.forEach(job -> System.out.println(verb + " " + job.number() + " " + job.task()));
         return jobs.size();
     }

@@ -124,7 +124,7 @@ public final class PlatformTour {
 
     private static long countWord(Node node) {
         return node.group("words", WordCounts.CODEC)
-                .submit(new WordCounts.Word("hello"))
+                .call(new WordCounts.Word("hello"))
                 .join();
     }
 

@@ -8,7 +8,7 @@ import io.concordat.api.StateMap;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.records.RecordCodec;
 
-/** The state machine of the project's README. */
+/** The ledger of the project's README, with the same bytes, but without declared replies. */
 public final class Ledger extends TypedStateMachine<Ledger.Request, Long> {
     public sealed interface Request {
         String account();
