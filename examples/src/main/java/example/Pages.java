@@ -32,13 +32,15 @@ public final class Pages extends RecordMachine<Pages.Request> {
          * @param after the version that the author has seen; 0 for a new page. Another one means that another
          *     author was faster
          */
-        record Write(String page, String author, long after, String text) implements Request, Command.Returning<Reply> {}
+        record Write(String page, String author, long after, String text)
+                implements Request, Command.Returning<Reply> {}
 
         /** Makes an old version the newest again. */
         record Rollback(String page, String author, long version) implements Request, Command.Returning<Reply> {}
 
         /** Lets {@code writer} write a page of {@code owner}, or no longer. */
-        record Permit(String page, String owner, String writer, boolean allowed) implements Request, Command.Returning<PermitReply> {}
+        record Permit(String page, String owner, String writer, boolean allowed)
+                implements Request, Command.Returning<PermitReply> {}
 
         /** {@code version} 0: the newest. */
         record Read(String page, long version) implements Request, Query.Returning<Optional<Reply.Version>> {}
@@ -160,8 +162,8 @@ public final class Pages extends RecordMachine<Pages.Request> {
             pages.call(new Request.Permit("news", "ann", "ben", true)).get();
             pages.call(new Request.Write("news", "ben", 1, "Sun tomorrow")).get();
             pages.call(new Request.Rollback("news", "ann", 1)).get();
-            System.out.println(
-                    "read back: " + pages.call(new Request.Read("news", 0)).get().orElseThrow());
+            System.out.println("read back: "
+                    + pages.call(new Request.Read("news", 0)).get().orElseThrow());
             shown.await(); // the listener has a thread of its own
             reader.close();
         }

@@ -13,9 +13,9 @@ import io.concordat.api.StateMap;
 import io.concordat.api.StateOutbox;
 import io.concordat.api.StateRequests;
 import io.concordat.api.TypedGroup;
-import io.concordat.api.TypedStateMachine;
 import io.concordat.node.TestCluster;
 import io.concordat.records.RecordCodec;
+import io.concordat.records.RecordMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,46 +31,36 @@ import java.util.concurrent.LinkedBlockingQueue;
  * caller, it gets its first reply. Every booking stays in the audit trail, and an outbox reports it to another system.
  * See docs/use/ids-and-outbox.md.
  */
-public final class Payments extends TypedStateMachine<Payments.Request, Payments.Reply> {
-    public static final Codec.Pair<Request, Reply> CODEC = RecordCodec.pair(Request.class, Reply.class);
+public final class Payments extends RecordMachine<Payments.Request> {
+    public static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
     public static final String WORLD = "world";
 
     /** Every member starts it. It delivers each booked transfer, with the number of its booking. */
-    public static final OutboxRelay<Request, Reply, Request.Transfer> RELAY = new OutboxRelay<>(
-            CODEC, new Request.Unsent(), reply -> ((Reply.Notices) reply).transfers(), Request.Sent::new);
+    public static final OutboxRelay<Request, Object, Request.Transfer> RELAY =
+            OutboxRelay.of(CODEC, "notices", RecordCodec.of(Request.Transfer.class), Request.Sent::new);
 
     /** What can be asked. */
     public sealed interface Request {
-        record Transfer(String id, String from, String to, long cents, String purpose) implements Request {}
+        record Transfer(String id, String from, String to, long cents, String purpose)
+                implements Request, Command.Returning<Reply> {}
 
-        record Balance(String account) implements Request {}
+        record Balance(String account) implements Request, Query.Returning<Long> {}
 
         /** The audit trail behind booking {@code after}, at most 100 bookings. */
-        record Trail(long after) implements Request {}
+        record Trail(long after) implements Request, Query.Returning<List<Booking>> {}
 
         /** The sum of all balances. */
-        record Total() implements Request {}
-
-        /** The relay's query. */
-        record Unsent() implements Request {}
+        record Total() implements Request, Query.Returning<Long> {}
 
         /** The relay's acknowledgement. */
-        record Sent(long through) implements Request {}
+        record Sent(long through) implements Request, Command.Returning<Void> {}
     }
 
-    /** What is answered. */
+    /** The reply to a transfer. */
     public sealed interface Reply {
         record Booked(long number) implements Reply {}
 
         record Declined(String reason) implements Reply {}
-
-        record Amount(long cents) implements Reply {}
-
-        record Bookings(List<Booking> bookings) implements Reply {}
-
-        record Notices(Map<Long, Request.Transfer> transfers) implements Reply {}
-
-        record Done() implements Reply {}
     }
 
     /** One line of the audit trail. {@code clusterNanos}: nanoseconds since the group began. */
@@ -86,24 +76,24 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
     }
 
     @Override
-    public void open(KeyedState state) {
+    protected void open(KeyedState state, Handlers on) {
         balances = new StateMap<>(state, "balances", RecordCodec.of(Long.class));
         trail = StateMap.sorted(
                 state, "trail", KeyCodec.LONG, RecordCodec.of(Booking.class).asOf(version()));
-        requests = new StateRequests<>(state, "ids", this, Duration.ofHours(24));
+        requests = new StateRequests<>(state, "ids", this, Duration.ofHours(24)).forCommand(Request.Transfer.class);
         outbox = new StateOutbox<>(
                 state, "notices", RecordCodec.of(Request.Transfer.class).asOf(version()));
+        on.command(Request.Transfer.class, this::transfer);
+        on.voidCommand(Request.Sent.class, (sent, context) -> outbox.sent(sent.through(), context));
+        on.query(Request.Balance.class, (balance, context) -> balances.getOrDefault(balance.account(), 0L));
+        on.query(Request.Total.class, (total, context) -> total());
+        on.query(Request.Trail.class, (page, context) -> {
+            KeyRange range = KeyRange.all().after(trail.key(page.after())).limit(100);
+            return trail.entries(range).stream().map(Map.Entry::getValue).toList();
+        });
     }
 
-    @Override
-    protected Reply execute(Request request, Command command) {
-        if (request instanceof Request.Sent sent) {
-            outbox.sent(sent.through(), command);
-            return new Reply.Done();
-        }
-        if (!(request instanceof Request.Transfer transfer)) {
-            throw new IllegalArgumentException("not a command: " + request);
-        }
+    private Reply transfer(Request.Transfer transfer, Command command) {
         if (transfer.id() == null || transfer.id().isEmpty()) {
             return new Reply.Declined("a transfer needs an id");
         }
@@ -130,25 +120,10 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
         return new Reply.Booked(number);
     }
 
-    @Override
-    protected Reply answer(Request request, Query query) {
-        if (request instanceof Request.Balance balance) {
-            return new Reply.Amount(balances.getOrDefault(balance.account(), 0L));
-        }
-        if (request instanceof Request.Total) {
-            long[] total = new long[1];
-            balances.forEach("", (account, cents) -> total[0] += cents);
-            return new Reply.Amount(total[0]);
-        }
-        if (request instanceof Request.Trail page) {
-            KeyRange range = KeyRange.all().after(trail.key(page.after())).limit(100);
-            return new Reply.Bookings(
-                    trail.entries(range).stream().map(Map.Entry::getValue).toList());
-        }
-        if (request instanceof Request.Unsent) {
-            return new Reply.Notices(outbox.unsent());
-        }
-        throw new IllegalArgumentException("not a query: " + request);
+    private long total() {
+        long[] total = new long[1];
+        balances.forEach("", (account, cents) -> total[0] += cents);
+        return total[0];
     }
 
     /** A key that may write only {@code accounts/} can transfer money, but cannot discard notices. */
@@ -191,22 +166,21 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
                 RELAY.start(cluster.node(member), "payments", inbox::receive);
             }
             // One patient call, and no loop: it retries by itself while the group has no leader.
-            TypedGroup<Request, Reply> payments =
+            TypedGroup<Request, Object> payments =
                     cluster.group("payments", CODEC).within(Duration.ofMinutes(1));
-            System.out.println(payments.submit(new Request.Transfer("t1", WORLD, "alice", 10_000, "salary"))
+            System.out.println(payments.call(new Request.Transfer("t1", WORLD, "alice", 10_000, "salary"))
                     .get());
             int leader = cluster.leader("payments");
             cluster.stop(leader);
             System.out.println("member " + leader + " has led and is stopped now");
             Request.Transfer rent = new Request.Transfer("t2", "alice", "bob", 7_500, "rent");
-            System.out.println(payments.submit(rent).get());
-            System.out.println("the same again: " + payments.submit(rent).get());
-            System.out.println(payments.submit(new Request.Transfer("t3", "alice", "bob", 7_500, "rent"))
+            System.out.println(payments.call(rent).get());
+            System.out.println("the same again: " + payments.call(rent).get());
+            System.out.println(payments.call(new Request.Transfer("t3", "alice", "bob", 7_500, "rent"))
                     .get());
-            Reply trail = payments.query(new Request.Trail(0)).get();
-            ((Reply.Bookings) trail).bookings().forEach(System.out::println);
+            payments.call(new Request.Trail(0)).get().forEach(System.out::println);
             System.out.println("all balances together: "
-                    + payments.query(new Request.Total()).get());
+                    + payments.call(new Request.Total()).get());
             System.out.println(inbox.notices.take());
             System.out.println(inbox.notices.take());
         }

@@ -66,8 +66,8 @@ public final class WordCounts extends RecordMachine<WordCounts.Request> {
                             .start()) {
                 Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // for SIGTERM
                 TypedGroup<Request, Object> words = node.group("words", CODEC);
-                System.out.println("start " + start + ": "
-                        + words.call(new Word("hello")).get());
+                System.out.println(
+                        "start " + start + ": " + words.call(new Word("hello")).get());
                 // An open view keeps replaced data on the disk.
                 try (View view = store.freezeLastBatch()) {
                     System.out.println("different words: " + view.count(KeyRange.all()));

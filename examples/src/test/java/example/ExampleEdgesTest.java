@@ -29,12 +29,11 @@ class ExampleEdgesTest {
         try (TestCluster cluster = TestCluster.raft(1).host("g", Payments::new).start()) {
             var payments = cluster.group("g", Payments.CODEC);
             var transfer = new Payments.Request.Transfer("t1", Payments.WORLD, "ann", 5, "pay");
-            payments.submit(transfer).join();
+            payments.call(transfer).join();
             Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("ar-EG"));
-            assertThat(payments.submit(transfer).join()).isEqualTo(new Payments.Reply.Booked(1));
-            assertThat(payments.query(new Payments.Request.Trail(Long.MAX_VALUE))
-                            .join())
-                    .isEqualTo(new Payments.Reply.Bookings(List.of()));
+            assertThat(payments.call(transfer).join()).isEqualTo(new Payments.Reply.Booked(1));
+            assertThat(payments.call(new Payments.Request.Trail(Long.MAX_VALUE)).join())
+                    .isEmpty();
         } finally {
             Locale.setDefault(Locale.Category.FORMAT, before);
         }

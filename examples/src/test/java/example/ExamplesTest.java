@@ -140,7 +140,7 @@ class ExamplesTest {
                         "Declined[reason=alice has 2500 cents]",
                         "id=t1, from=world, to=alice, cents=10000",
                         "id=t2, from=alice, to=bob, cents=7500",
-                        "all balances together: Amount[cents=0]",
+                        "all balances together: 0",
                         "notice 1: salary",
                         "notice 2: rent")
                 .doesNotContain("id=t3");

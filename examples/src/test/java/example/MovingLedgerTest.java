@@ -131,8 +131,7 @@ class MovingLedgerTest {
             assertThat(ledger.call(new Move()).get()).isEqualTo(1_499);
             cluster.stop(1);
             cluster.start(1);
-            assertThatThrownBy(
-                            () -> ledger.call(new Add("a1", Long.MAX_VALUE)).get())
+            assertThatThrownBy(() -> ledger.call(new Add("a1", Long.MAX_VALUE)).get())
                     .hasMessageContaining("FAILED");
             assertThat(ledger.call(new Move()).get()).isEqualTo(499);
             assertThat(ledger.call(new Move()).get()).isZero();

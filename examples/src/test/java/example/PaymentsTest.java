@@ -60,8 +60,8 @@ class PaymentsTest {
 
             cluster.stop(hanging.get());
 
-            assertThat(payments.submit(pay("b")).get()).isEqualTo(new Reply.Booked(2));
-            assertThat(payments.submit(pay("c")).get()).isEqualTo(new Reply.Booked(3));
+            assertThat(payments.call(pay("b")).get()).isEqualTo(new Reply.Booked(2));
+            assertThat(payments.call(pay("c")).get()).isEqualTo(new Reply.Booked(3));
             List<String> arrivals = new ArrayList<>();
             while (!arrivals.contains("3 c")) {
                 arrivals.add(received.take());
@@ -71,16 +71,14 @@ class PaymentsTest {
     }
 
     @Test
-    void aDeclinedTransferStaysDeclinedAndRequestsOfTheWrongKindFail() throws Exception {
+    void aDeclinedTransferStaysDeclined() throws Exception {
         try (TestCluster cluster =
                 TestCluster.raft(1).host("payments", Payments::new).start()) {
             var payments = cluster.group("payments", Payments.CODEC).within(PATIENCE);
             var rent = new Request.Transfer("rent", "ann", "bob", 5, "");
             payments.submitAll(List.of(rent, pay("a")));
-            assertThat(payments.submit(rent).get()).isEqualTo(new Reply.Declined("ann has 0 cents"));
-            assertThat(payments.submit(pay("")).get()).isEqualTo(new Reply.Declined("a transfer needs an id"));
-            assertThatThrownBy(payments.query(rent)::join).hasMessageContaining("not a query");
-            assertThatThrownBy(payments.submit(new Request.Total())::join).hasMessageContaining("not a command");
+            assertThat(payments.call(rent).get()).isEqualTo(new Reply.Declined("ann has 0 cents"));
+            assertThat(payments.call(pay("")).get()).isEqualTo(new Reply.Declined("a transfer needs an id"));
         }
     }
 
@@ -106,12 +104,12 @@ class PaymentsTest {
                         PATIENCE)) {
             var shop = client.group("payments", Payments.CODEC);
             var own = node.group("payments", Payments.CODEC).within(PATIENCE);
-            assertThat(own.submit(pay("a")).get()).isEqualTo(new Reply.Booked(1));
-            assertThat(shop.submit(pay("a")).get()).isInstanceOf(Reply.Declined.class);
-            assertThatThrownBy(shop.submit(new Request.Sent(1))::join).hasMessageContaining("no right to write");
-            assertThatThrownBy(shop.query(new Request.Unsent())::join).hasMessageContaining("no right to read");
+            assertThat(own.call(pay("a")).get()).isEqualTo(new Reply.Booked(1));
+            assertThat(shop.call(pay("a")).get()).isInstanceOf(Reply.Declined.class);
+            assertThatThrownBy(shop.call(new Request.Sent(1))::join).hasMessageContaining("no right to write");
+            assertThatThrownBy(shop.call(new Request.Trail(0))::join).hasMessageContaining("no right to read");
             admin.backup(backup);
-            assertThat(shop.submit(pay("lost")).get()).isEqualTo(new Reply.Booked(2));
+            assertThat(shop.call(pay("lost")).get()).isEqualTo(new Reply.Booked(2));
         }
 
         long floor = ClusterRestore.from(backup)
@@ -121,10 +119,11 @@ class PaymentsTest {
 
         try (Node node = member(home.resolve("new"))) {
             var own = node.group("payments", Payments.CODEC).within(PATIENCE);
-            assertThat(own.submit(pay("a")).get()).isEqualTo(new Reply.Booked(1));
-            own.submit(pay("b")).get();
-            assertThat(own.query(new Request.Unsent()).get())
-                    .isEqualTo(new Reply.Notices(Map.of(1L, pay("a"), floor + 1, pay("b"))));
+            assertThat(own.call(pay("a")).get()).isEqualTo(new Reply.Booked(1));
+            own.call(pay("b")).get();
+            BlockingQueue<String> received = new LinkedBlockingQueue<>();
+            Payments.RELAY.start(node, "payments", (number, transfer) -> received.add(number + " " + transfer.id()));
+            assertThat(List.of(received.take(), received.take())).containsExactly("1 a", (floor + 1) + " b");
         }
     }
 

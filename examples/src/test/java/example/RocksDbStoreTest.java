@@ -288,9 +288,7 @@ class RocksDbStoreTest {
             List<RocksDbStore> used = new ArrayList<>();
             for (int round = 0; round < 2; round++) {
                 cluster.createGroups("words", List.of("tenant"));
-                assertThat(cluster.group("tenant", WordCounts.CODEC)
-                                .call(WORD)
-                                .get())
+                assertThat(cluster.group("tenant", WordCounts.CODEC).call(WORD).get())
                         .isEqualTo(1);
                 used.add(all.of("tenant"));
                 cluster.removeGroups(List.of("tenant"));
@@ -305,7 +303,8 @@ class RocksDbStoreTest {
     @Test
     void aMachineOnTheStoreRunsInTheSimulator() {
         Workload.Source words = random -> WordCounts.CODEC.requests().encode(new Word("w" + random.below(9)));
-        Workload.Source counts = random -> WordCounts.CODEC.requests().encode(new WordCounts.CountOf("w" + random.below(9)));
+        Workload.Source counts =
+                random -> WordCounts.CODEC.requests().encode(new WordCounts.CountOf("w" + random.below(9)));
         RocksDbStore unused = open("unused");
         SimulationResult result = Simulation.of(new RaftFactory())
                 .machine(() -> new WordCounts(unused), words, counts)

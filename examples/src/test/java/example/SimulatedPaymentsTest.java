@@ -2,8 +2,9 @@ package example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import example.Payments.Reply;
-import example.Payments.Request;
+import example.released.Payments;
+import example.released.Payments.Reply;
+import example.released.Payments.Request;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.Simulation;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@link Payments} under crashes, power cuts, partitions and damaged disks. */
+/** Ids and an outbox under simulated faults. It uses the released {@link Payments}, whose queries show the outbox. */
 @Tag("seeds")
 class SimulatedPaymentsTest {
     private static final int SEEDS = Integer.getInteger("examples.seeds", 1);

@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @NullMarked
 @Tag("slow")
 class MistakesTest {
-    private static final String SOURCE = """
+    private static final String SOURCE =
+            """
             import io.concordat.api.*;
             import io.concordat.records.*;
             import java.util.*;
@@ -66,7 +67,10 @@ class MistakesTest {
     Path home;
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
             new Added(1)    | new Size(1)
             new Added(2)    | new Size(2)
             static Added    | static Size
@@ -81,7 +85,10 @@ class MistakesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
             on.query(Count            | //                            | version 1 has no handler for [query Count]
             @Since("2")               | ''                            | version 1 has no handler for [command Clear]
             Peek.class                | Count.class                   | Count has two handlers
@@ -92,7 +99,7 @@ class MistakesTest {
             <Void>                    | ''                            | Clear must name the whole type
             <Void>                    | <List>                        | Clear must name the whole type
             <Void>                    | <List<Runnable>>              | the reply to the command Clear
-            calls(Request.class       | pair(Request.class,Reply.class | but the codec writes only Reply
+            calls(Request             | pair(Request.class, Reply     | but the codec writes only Reply
             """)
     void aMissingOrWrongDeclarationFailsAtTheStart(String right, String wrong, String message) {
         assertThatThrownBy(() -> openAndCompareFormats(SOURCE.replace(right, wrong), List.of()))
@@ -101,9 +108,12 @@ class MistakesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            <Long>                 | <String>    | query Peek
-            long jobs              | long length | query Count
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            <Long>                 | <String>        | query Peek
+            long jobs              | long length     | query Count
             sealed interface Reply | interface Reply | command Add
             """)
     void aChangedReplyDiffersFromTheRecordedFormats(String before, String after, String request) throws Exception {
@@ -115,8 +125,10 @@ class MistakesTest {
 
     private List<String> openAndCompareFormats(String source, List<String> recorded) throws Exception {
         assertThat(compileErrors(source)).doesNotContain("compiler.err");
-        try (var loader = new URLClassLoader(new URL[] {home.toUri().toURL()}, getClass().getClassLoader())) {
-            var machines = (Supplier<?>) loader.loadClass("Machines").getConstructor().newInstance();
+        try (var loader =
+                new URLClassLoader(new URL[] {home.toUri().toURL()}, getClass().getClassLoader())) {
+            var machines =
+                    (Supplier<?>) loader.loadClass("Machines").getConstructor().newInstance();
             var machine = (TypedStateMachine<?, ?>) machines.get();
             machine.open(new MerkleState(TreeState.EMPTY));
             RecordFormats formats = new RecordFormats();
@@ -131,7 +143,8 @@ class MistakesTest {
         StringWriter errors = new StringWriter();
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (var files = compiler.getStandardFileManager(null, null, null)) {
-            compiler.getTask(errors, files, null, options, null, files.getJavaFileObjects(file)).call();
+            compiler.getTask(errors, files, null, options, null, files.getJavaFileObjects(file))
+                    .call();
         }
         return errors.toString();
     }

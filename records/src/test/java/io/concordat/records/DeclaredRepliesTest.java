@@ -63,7 +63,6 @@ class DeclaredRepliesTest {
                 new OfList(List.of(job)),
                 new OfList(Arrays.asList(job, null)),
                 new OfOptional(Optional.of(List.of(1L))),
-                new OfOptional(Optional.empty()),
                 new OfMap(Map.of("b", BigDecimal.TEN, "a", BigDecimal.ONE)),
                 new OfSet(Set.of(new Job(2, 0), job)),
                 new OfPage(new Page<>(List.of(job))),
@@ -80,8 +79,16 @@ class DeclaredRepliesTest {
         Bytes reply = replies.encode(echo.value());
 
         assertThat(replies.decode(reply)).isEqualTo(echo.value());
-        assertThat(reply).isNotEqualTo(replies.nullBytes());
         assertThat(request.toHex()).endsWith(Bytes.utf8("value").toHex() + reply.toHex() + "ffff");
+    }
+
+    @Test
+    void anEmptyOptionalDiffersFromANullReply() throws MalformedException {
+        Codec<Object> replies = RepliesByRequest.ofClass(CODEC.replies(), OfOptional.class);
+        Bytes empty = replies.encode(Optional.empty());
+
+        assertThat(empty).isNotEqualTo(replies.nullBytes());
+        assertThat(replies.decode(empty)).isEqualTo(Optional.empty());
     }
 
     @Test
@@ -93,7 +100,8 @@ class DeclaredRepliesTest {
     void anEarlierVersionLeavesOutLaterComponentsOfAReply() {
         Codec<Object> first = RepliesByRequest.ofClass(CODEC.replies().asOf("1"), OfList.class);
 
-        assertThat(first.encode(List.of(new Job(1, 0))).toHex()).doesNotContain(Bytes.utf8("priority").toHex());
+        assertThat(first.encode(List.of(new Job(1, 0))).toHex())
+                .doesNotContain(Bytes.utf8("priority").toHex());
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> first.encode(List.of(new Job(1, 5))))
                 .withMessageContaining("in version 1");

@@ -35,12 +35,12 @@ public final class JobLoad {
     /** {@code args[0]}: the directory of the cluster. */
     public static void main(String[] args) throws Exception {
         try (ConcordatClient client = ConcordatClient.connect(Path.of(args[0], "client.toml"))) {
-            TypedGroup<Request, Object> queue = client.group("jobs", RecordCodec.calls(Request.class))
-                    .within(Duration.ofMinutes(2));
+            TypedGroup<Request, Object> queue =
+                    client.group("jobs", RecordCodec.calls(Request.class)).within(Duration.ofMinutes(2));
             for (int sent = 0; Files.notExists(Path.of(args[0], "over")); sent += AT_ONCE) {
-                print(
-                        "added",
-                        IntStream.range(sent, sent + AT_ONCE).mapToObj(task -> queue.call(new Add("load-" + task)).thenApply(Optional::of)));
+                print("added", IntStream.range(sent, sent + AT_ONCE).mapToObj(task -> queue.call(
+                                new Add("load-" + task))
+                        .thenApply(Optional::of)));
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
             int taken;
@@ -54,8 +54,7 @@ public final class JobLoad {
     /** Returns the number of jobs in the replies. */
     private static int print(String verb, Stream<CompletableFuture<Optional<Job>>> commands) {
         List<CompletableFuture<Optional<Job>>> sent = commands.toList();
-        List<Job> jobs =
-                sent.stream().flatMap(reply -> reply.join().stream()).toList();
+        List<Job> jobs = sent.stream().flatMap(reply -> reply.join().stream()).toList();
         jobs.forEach(job -> System.out.println(verb + " " + job.number() + " " + job.task()));
         return jobs.size();
     }

@@ -24,24 +24,23 @@ public final class PaymentsMember {
                 Concordat.node(Path.of(args[0])).host("payments", Payments::new).start();
         int port = Integer.parseInt(args[1]);
         Payments.RELAY.start(node, "payments", (number, transfer) -> NoticeReceiver.send(port, number, transfer.id()));
-        TypedGroup<Request, Reply> payments =
+        TypedGroup<Request, Object> payments =
                 node.group("payments", Payments.CODEC).within(Duration.ofMinutes(3));
         payments.listen(
                 0, batch -> batch.changes().forEach(change -> print("heard", change.command(), change.reply())));
         for (int i = 1; i <= Integer.parseInt(Files.readString(Path.of(args[3])).strip()); i++) {
             if (i % 3 != node.id() % 3) {
-                Request transfer = new Request.Transfer(args[2] + i, Payments.WORLD, "ann", 1, "");
-                print("reply", transfer, payments.submit(transfer).get());
+                var transfer = new Request.Transfer(args[2] + i, Payments.WORLD, "ann", 1, "");
+                print("reply", transfer, payments.call(transfer).get());
                 Thread.sleep(20);
             }
         }
-        Reply.Amount balance =
-                (Reply.Amount) payments.query(new Request.Balance("ann")).get();
-        System.out.println("{\"balance\":" + balance.cents() + "}");
+        long balance = payments.call(new Request.Balance("ann")).get();
+        System.out.println("{\"balance\":" + balance + "}");
         new CountDownLatch(1).await();
     }
 
-    private static void print(String source, Request request, Reply reply) {
+    private static void print(String source, Request request, Object reply) {
         System.out.println(source + " "
                 + (reply instanceof Reply.Booked booked
                         ? booked.number() + " " + ((Request.Transfer) request).id()
