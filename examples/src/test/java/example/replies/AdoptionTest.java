@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @Tag("slow")
 @Timeout(180)
-@SuppressWarnings("NullAway.Init") // open is called first
+@SuppressWarnings({"NullAway.Init", "SameNameButDifferent"}) // open comes first, and the names are in the bytes
 class AdoptionTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration RETENTION = Duration.ofDays(1);

@@ -23,6 +23,7 @@ import io.concordat.node.RocksDbStore;
 import io.concordat.node.internal.restore.MemberLogs;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordKeyCodec;
+import io.concordat.records.RecordMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -124,13 +125,27 @@ class TypedInspectionTest {
         }
     }
 
+    record Copies(Key key) implements Command.Returning<List<Key>> {}
+
+    static final class Copier extends RecordMachine<Copies> {
+        Copier() {
+            super(RecordCodec.calls(Copies.class));
+        }
+
+        @Override
+        protected void open(KeyedState state, Handlers on) {
+            on.command(Copies.class, (copies, context) -> List.of(copies.key()));
+        }
+    }
+
     @BeforeAll
     static void publishAndStop() throws Exception {
-        run("init ./c --nodes 1 --group heap --group stored --base-port " + PortAllocator.freeRun(10))
+        run("init ./c --nodes 1 --group heap --group stored --group copier --base-port " + PortAllocator.freeRun(10))
                 .exits(0);
         try (RocksDbStore store = new RocksDbStore(directory.resolve("store"));
                 Node node = Concordat.node(directory.resolve("c/node-1"))
                         .host("heap", Documents::new)
+                        .host("copier", Copier::new)
                         .host("stored", () -> new StoredDocuments(store))
                         .set("client.timeout", "60s")
                         .start()) {
@@ -141,6 +156,9 @@ class TypedInspectionTest {
                             .get();
                 }
             }
+            node.group("copier", RecordCodec.calls(Copies.class))
+                    .call(new Copies(new Key("memo", Phase.DRAFT)))
+                    .get();
             run("backup ./backup --cluster ./c --timeout 60s").exits(0);
         }
     }
@@ -165,6 +183,13 @@ class TypedInspectionTest {
         assertThat(run("inspect state ./c/node-1 --readable --key FINAL" + HEAP).out())
                 .endsWith("key={\"name\":\"contract\",\"phase\":\"FINAL\"}\tvalue=-100\n")
                 .hasLineCount(1);
+    }
+
+    @Test
+    void aReplyIsDecodedAsItsCommandDeclares() {
+        String log = "inspect log ./c/node-1 --replies -o json --machine copier=" + Copier.class.getName();
+        assertThat(Json.of(run(log).object().get("decoded")))
+                .contains("\"reply\":[{\"name\":\"memo\",\"phase\":\"DRAFT\"}]");
     }
 
     @Test
