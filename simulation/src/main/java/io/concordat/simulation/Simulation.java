@@ -12,6 +12,7 @@ import io.concordat.simulation.internal.byzantine.HostileDialer;
 import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
 import io.concordat.simulation.internal.cpu.CpuFault;
 import io.concordat.simulation.internal.faults.HandoverCrashes;
+import io.concordat.simulation.internal.machines.OnSimulatedDisk;
 import io.concordat.simulation.internal.plan.ChangeKind;
 import io.concordat.simulation.internal.plan.FaultSelection;
 import io.concordat.simulation.internal.plan.GreyFault;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -105,6 +107,30 @@ public final class Simulation {
      */
     public Simulation machinesPerMember(Supplier<Supplier<StateMachine>> members) {
         return changed(p -> p.perMember = members);
+    }
+
+    /**
+     * Upgrades the machine to {@code next} in every seed, usually within a few seconds of the previous version. Call it
+     * once for each version, oldest first. Further groups of a seed keep the first version.
+     *
+     * <p>{@link FaultTally#handovers} counts the {@code upgrades-under-faults}. The others follow when the faults have
+     * ended, and the seed fails if one is refused. They are left out if a Byzantine member could block them.
+     *
+     * <p>The workload may send the requests of all versions at any time. A {@link Workload.Check} does not get those
+     * that an earlier version cannot read.
+     */
+    public Simulation upgradeTo(Supplier<StateMachine> next) {
+        Objects.requireNonNull(next, "next");
+        return changed(p ->
+                p.upgrades = Stream.concat(p.upgrades.stream(), Stream.of(next)).toList());
+    }
+
+    /**
+     * As {@code RocksDbStores.onDisk}, for the machine of a {@link Workload} or for {@link #upgradeTo}. Each member gets
+     * a simulated store, whose writes can fail.
+     */
+    public static Supplier<StateMachine> onDisk(Supplier<? extends StateMachine> machines) {
+        return new OnSimulatedDisk(Objects.requireNonNull(machines, "machines"));
     }
 
     public Simulation nodes(int number) {
@@ -212,7 +238,7 @@ public final class Simulation {
      * @param time for {@link Simulation#time}
      * @param faults for {@link #onlyFaults}
      * @param messages for {@link #onlyMessages}
-     * @param story its faults, its attacks, its last messages and its violation, as lines of text
+     * @param story its faults, its attacks, its violation and its last messages or commands, as lines of text
      */
     public record Shrunk(
             Duration time, List<Integer> faults, List<String> messages, SimulationResult result, String story) {}
@@ -358,6 +384,9 @@ public final class Simulation {
 
     /** With other clients, for tests of the invariants. */
     SimulationResult run(long seed, Supplier<ClientBehaviour> behaviours) {
+        if (!plan.upgrades.isEmpty()) {
+            plan.machinesOfNewMember("main").requireDistinctVersions();
+        }
         Supplier<SimulationResult> run = () -> new SimulationRun(
                         SeededMix.of(SeededCpu.of(SeededGrey.of(SeededStops.of(plan, seed), seed), seed), seed),
                         seed,

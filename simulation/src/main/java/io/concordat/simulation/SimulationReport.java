@@ -155,8 +155,8 @@ public final class SimulationReport {
 
         /**
          * What happened around changes of the cluster: {@code epochs} that began, {@code void-entries}, {@code
-         * destroyed-nodes}, and crashes by step, such as {@code powercut-while-switching}. What never happened is
-         * absent.
+         * destroyed-nodes}, {@code upgrades-under-faults}, and crashes by step, such as {@code
+         * powercut-while-switching}. What never happened is absent.
          */
         public SortedMap<String, Long> handovers() {
             return Collections.unmodifiableSortedMap(counts.handovers);

@@ -159,6 +159,7 @@ final class SimulationRun {
         main.recover();
         faults.changes().ifPresent(changes -> {
             List.copyOf(ofOtherGroups).forEach(client -> new Healing(cluster, List.of(client)).serveBeforeLastChange());
+            main.finishUpgrades(changes);
             main.changeOnceMore(changes);
         });
         Configuration last = cluster.epochs.newest();

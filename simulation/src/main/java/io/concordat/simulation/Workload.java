@@ -62,6 +62,9 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
         /** The machine's {@code expire} has run. Called once for each run, in its order among the commands. */
         default void timerRan(long clusterNanos) {}
 
+        /** The following commands and timers run in this version of the machine: see {@link Simulation#upgradeTo}. */
+        default void upgradedTo(String version) {}
+
         /** A command or a query in the report of a violation. */
         default String describeRequest(Bytes request) {
             return Printable.of(request);
@@ -99,6 +102,9 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
 
         /** The machine's {@code expire} has run. Called once for each run, in its order among the commands. */
         default void timerRan(long clusterNanos) {}
+
+        /** The following commands and timers run in this version of the machine: see {@link Simulation#upgradeTo}. */
+        default void upgradedTo(String version) {}
     }
 
     /** The simulator's own state machine. It uses everything that a state machine may use. */

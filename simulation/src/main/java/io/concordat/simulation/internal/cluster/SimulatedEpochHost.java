@@ -148,7 +148,7 @@ final class SimulatedEpochHost implements EpochHost {
                 group.id(),
                 group.name(),
                 () -> new ObservedMachine(
-                        node.machines(group.id()),
+                        machines(group),
                         group.id() == SimulatedWorld.GROUP ? world.newServices(configuration, build) : null,
                         build,
                         configuration.epoch(),
@@ -167,7 +167,7 @@ final class SimulatedEpochHost implements EpochHost {
 
     @Override
     public Abilities abilities() {
-        List<String> builds = IntStream.range(0, Configurations.BUILDS)
+        List<String> builds = IntStream.range(0, Configurations.BUILDS * (world.plan.upgrades.size() + 1))
                 .mapToObj(Integer::toString)
                 .toList();
         TreeMap<String, List<String>> machines = new TreeMap<>();
@@ -183,7 +183,11 @@ final class SimulatedEpochHost implements EpochHost {
         if (node.host().isPresent() && !world.byzantine.contains(node.number)) {
             world.decisions.erases(node.number, group.id(), node.monitor.image().epoch());
         }
-        return node.machines(group.id());
+        return machines(group);
+    }
+
+    private Supplier<StateMachine> machines(GroupDefinition group) {
+        return node.machines(group.id()).after(Configurations.upgradesBefore(Configurations.build(group)));
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.concordat.simulation.internal.cluster;
 
 import io.concordat.api.Condition;
 import io.concordat.api.Outcome;
-import io.concordat.api.StateMachine;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
@@ -29,6 +28,7 @@ import io.concordat.simulation.internal.cpu.MachineTime;
 import io.concordat.simulation.internal.disk.OpenDisk;
 import io.concordat.simulation.internal.disk.SimulatedDisk;
 import io.concordat.simulation.internal.invariants.DiskImage;
+import io.concordat.simulation.internal.machines.MemberMachines;
 import io.concordat.simulation.internal.machines.SimulatedKeyedStore;
 import io.concordat.simulation.internal.monitor.ReplicaMonitor;
 import io.concordat.simulation.internal.monitor.StateDamage;
@@ -53,7 +53,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +69,7 @@ public final class SimulatedNode {
     public final ReplicaMonitor monitor;
 
     private final List<ReplicaMonitor> monitors = new ArrayList<>();
-    private final Map<Integer, Supplier<StateMachine>> machines = new TreeMap<>();
+    private final Map<Integer, MemberMachines> machines = new TreeMap<>();
     private final SimulatedWorld world;
     private final boolean byzantine;
     private final @Nullable MachineCpu cpu;
@@ -140,17 +139,14 @@ public final class SimulatedNode {
     }
 
     /** The same over all incarnations, as a durable store must be. */
-    Supplier<StateMachine> machines(int group) {
-        Supplier<Supplier<StateMachine>> perMember = world.plan.perMember;
-        return perMember == null
-                ? world.plan.workload.machine()
-                : machines.computeIfAbsent(group, same -> perMember.get());
+    MemberMachines machines(int group) {
+        return machines.computeIfAbsent(group, id -> world.plan.machinesOfNewMember(Configurations.name(id)));
     }
 
     /** That of group 0, if the seed has such stores. */
     public Optional<SimulatedKeyedStore> keyedStore() {
-        Supplier<StateMachine> ofGroup = machines.get(SimulatedWorld.GROUP);
-        return ofGroup != null && ofGroup.get().durableStore() instanceof SimulatedKeyedStore store
+        MemberMachines ofGroup = machines.get(SimulatedWorld.GROUP);
+        return ofGroup != null && ofGroup.newest().get().durableStore() instanceof SimulatedKeyedStore store
                 ? Optional.of(store)
                 : Optional.empty();
     }

@@ -139,6 +139,9 @@ public final class FaultInjector {
 
     /** If a fault is not possible now, another one is tried. */
     private void injectAny() {
+        if (changes != null && changes.upgrades.needsCalm()) {
+            return;
+        }
         for (int attempt = 0; attempt < 5; attempt++) {
             FaultKind kind = kinds.get(random.below(kinds.size()));
             if (inject(kind)) {

@@ -169,6 +169,17 @@ public final class Healing {
                                 .toList());
     }
 
+    /** Makes the upgrades that the faults have prevented. A Byzantine voter can prevent them for ever. */
+    public void finishUpgrades(ChangeFaults changes) {
+        while (changes.upgrades.remain() && !cluster.byzantine.any() && !invariants.checks.broken()) {
+            CompletableFuture<?> done = changes.upgrade();
+            await("upgrades-succeed", BOUND + 2 * cluster.turnNanos(), done::isDone, changes::lastFailure);
+            awaitLastEpoch();
+            serve(clients, true);
+            serve(clients, false);
+        }
+    }
+
     /** The group was removed: its client is told so, and the members keep nothing of it. */
     public void awaitRemoval() {
         Outcome[] last = {new Outcome.Unknown("no answer")};

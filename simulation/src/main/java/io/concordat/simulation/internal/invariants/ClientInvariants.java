@@ -7,6 +7,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.diagnosis.FailedCall;
 import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
+import io.concordat.simulation.internal.machines.TypedModel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -33,6 +34,9 @@ public final class ClientInvariants {
     private long modelled = -1;
     private long timerNanos = -1;
     private int timers;
+    private int upgrades = -1;
+    private String version = "";
+    private long lastBeforeUpgrade = -1;
     private long answered;
     // Only looked up: the order of a hash table cannot influence a run.
     private final Map<Long, Long> positions = new HashMap<>();
@@ -92,6 +96,28 @@ public final class ClientInvariants {
         }
     }
 
+    /** A replica uses the machine that follows so many upgrades. The model learns of each new version once. */
+    public void runs(int afterUpgrades, Supplier<String> name) {
+        if (afterUpgrades <= upgrades) {
+            return;
+        }
+        String previous = version;
+        upgrades = afterUpgrades;
+        version = name.get();
+        try {
+            if (afterUpgrades > 0 && !version.equals(previous)) {
+                model.upgradedTo(version);
+            }
+        } catch (AssertionError | RuntimeException e) {
+            checks.violated("upgrades-succeed", "version " + version + ": " + FailedCall.withUsersLines(e));
+        }
+    }
+
+    /** Up to {@code index}, a typed machine may be unable to read a request, because it belongs to a later version. */
+    public void beforeLastUpgrade(long index) {
+        lastBeforeUpgrade = Math.max(lastBeforeUpgrade, index);
+    }
+
     /** A client sends this query. */
     public void asks(Bytes query) {
         queries.add(query);
@@ -119,6 +145,9 @@ public final class ClientInvariants {
 
     /** The model belongs to the user: what it throws is a violation too. */
     private void compare(String invariant, long index, Bytes request, Bytes reply, Supplier<Bytes> replay) {
+        if (index <= lastBeforeUpgrade && model instanceof TypedModel && reply.equals(TypedModel.UNREADABLE)) {
+            return;
+        }
         String wrong;
         try {
             Bytes expected = replay.get();

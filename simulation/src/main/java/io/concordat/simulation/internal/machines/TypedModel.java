@@ -10,6 +10,9 @@ import io.concordat.simulation.Workload.Model;
 
 /** Decodes requests and replies for a {@link Check}. */
 public record TypedModel<Q, R>(Codec.Pair<Q, R> codec, Check<Q, R> check) implements Model {
+    /** The whole reply of a typed machine that cannot decode a request. */
+    public static final Bytes UNREADABLE = Bytes.fromHex("01");
+
     @Override
     public Bytes reply(long position, Bytes command, Bytes replied) {
         check.reply(request(command), decoded(command, replied));
@@ -40,6 +43,11 @@ public record TypedModel<Q, R>(Codec.Pair<Q, R> codec, Check<Q, R> check) implem
     }
 
     @Override
+    public void upgradedTo(String version) {
+        check.upgradedTo(version);
+    }
+
+    @Override
     public String describeRequest(Bytes bytes) {
         try {
             return String.valueOf(request(bytes));
@@ -51,7 +59,7 @@ public record TypedModel<Q, R>(Codec.Pair<Q, R> codec, Check<Q, R> check) implem
     @Override
     public String describe(Bytes command, Bytes reply) {
         try {
-            return request(command) + " -> " + decoded(command, reply);
+            return request(command) + " -> " + (reply.equals(UNREADABLE) ? "MALFORMED" : decoded(command, reply));
         } catch (AssertionError | RuntimeException unreadable) {
             return Model.super.describe(command, reply);
         }

@@ -31,7 +31,7 @@ public record SeededChanges(
             return new SeededChanges(List.of(), plan.load.groups(), true, Revisions.NEWEST, List.of());
         }
         List<ChangeKind> allowed = plan.possibleChanges();
-        if (allowed.isEmpty() || (random.chance(0.25) && !plan.changesInEverySeed)) {
+        if (allowed.isEmpty() || (random.chance(0.25) && !plan.alwaysChanges())) {
             return new SeededChanges(List.of(), plan.groups, false, Revisions.NEWEST, List.of());
         }
         double share = allowed.size() < FEW_KINDS ? 1 : random.between(20, 100) / 100.0;
@@ -54,10 +54,12 @@ public record SeededChanges(
                         : List.of());
     }
 
-    /** The newest one if the settings of the plan rule out the chosen one. */
+    /** The newest one if the settings or the machines of the plan rule out the chosen one. */
     private static int olderRevision(SimulationPlan plan, RandomSource random) {
         int chosen = Revisions.OLDEST + random.below(Revisions.NEWEST - Revisions.OLDEST);
-        return ChangeRules.ofNewerSettings(plan.settings, chosen) == null ? chosen : Revisions.NEWEST;
+        return ChangeRules.ofNewerSettings(plan.settings, chosen) == null && !plan.needsNewestRevision()
+                ? chosen
+                : Revisions.NEWEST;
     }
 
     public boolean any() {

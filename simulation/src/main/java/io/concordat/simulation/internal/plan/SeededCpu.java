@@ -27,7 +27,7 @@ public final class SeededCpu {
     /** The plan of {@code seed}. */
     public static SimulationPlan of(SimulationPlan plan, long seed) {
         RandomSource random = new SeededRandom(seed ^ OWN_SEED);
-        boolean busy = (random.chance(BUSY) || plan.cpuFaultsInEverySeed) && !plan.changesInEverySeed;
+        boolean busy = (random.chance(BUSY) || plan.cpuFaultsInEverySeed) && !plan.alwaysChanges();
         if (busy && !plan.cpuFaults.isEmpty()) {
             return plan.with(copy -> makeBusy(copy, random));
         }

@@ -13,10 +13,13 @@ import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.cpu.Costs;
 import io.concordat.simulation.internal.cpu.CpuFault;
 import io.concordat.simulation.internal.cpu.Load;
+import io.concordat.simulation.internal.machines.MemberMachines;
+import io.concordat.simulation.internal.machines.OnSimulatedDisk;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a {@link Simulation} has set. Only {@link #with} changes fields, in a copy. */
@@ -71,6 +74,9 @@ public final class SimulationPlan implements Cloneable {
     /** Replaces the machine of the workload. */
     public @Nullable Supplier<Supplier<StateMachine>> perMember;
 
+    /** The later versions of the machine, oldest first. Group 0 goes through all of them in every seed. */
+    public List<Supplier<StateMachine>> upgrades = List.of();
+
     public Settings settings = Settings.NONE;
     public boolean sync = true;
     public Trace trace = Trace.NONE;
@@ -119,11 +125,28 @@ public final class SimulationPlan implements Cloneable {
 
     /** Only Raft and PBFT hand over, and Raft would trust Byzantine members. */
     public List<ChangeKind> possibleChanges() {
-        return changes.stream()
+        return Stream.concat(changes.stream(), Stream.of(ChangeKind.NEW_VERSION).filter(kind -> !upgrades.isEmpty()))
+                .distinct()
                 .filter(kind -> hasBuiltInProtocol())
                 .filter(kind -> kind != ChangeKind.SWITCH_PROTOCOL || byzantineNodes == 0)
                 .sorted()
                 .toList();
+    }
+
+    boolean alwaysChanges() {
+        return changesInEverySeed || !upgrades.isEmpty();
+    }
+
+    /** A machine on disk cannot run under the older engine revisions. */
+    boolean needsNewestRevision() {
+        return Stream.concat(Stream.of(workload.machine()), upgrades.stream())
+                .anyMatch(OnSimulatedDisk.class::isInstance);
+    }
+
+    public MemberMachines machinesOfNewMember(String group) {
+        Supplier<StateMachine> first = perMember == null ? workload.machine() : perMember.get();
+        return new MemberMachines(
+                group, Stream.concat(Stream.of(first), upgrades.stream()).toList());
     }
 
     /** Other protocols need not support changes, leaders' tasks or transfers of the leadership. */
@@ -147,6 +170,9 @@ public final class SimulationPlan implements Cloneable {
         }
         if (copy.delayNanos < 0 || copy.bytesPerSecond < 0 || copy.lateNanos < 0) {
             throw new IllegalArgumentException("latency, bandwidth and the delay of timers must not be negative");
+        }
+        if (!copy.upgrades.isEmpty() && !hasBuiltInProtocol()) {
+            throw new IllegalArgumentException("only Raft and PBFT can upgrade a machine, not " + protocol.name());
         }
         return copy;
     }

@@ -17,7 +17,7 @@ public final class Configurations {
     /** The type that every node hosts. */
     public static final String TYPE = "tenant";
 
-    /** How many builds of the machine every node has. */
+    /** How many builds every node has of each version of the machine. They differ only in the simulator's wrapper. */
     public static final int BUILDS = 5;
 
     private static final String SESSIONS = "limits.sessions";
@@ -65,6 +65,11 @@ public final class Configurations {
 
     public static GroupDefinition group(int id, int build, long since) {
         return new GroupDefinition(id, name(id), List.of(), List.of(Integer.toString(build)), since);
+    }
+
+    /** How many of the plan's upgrades lie before this build. */
+    public static int upgradesBefore(int build) {
+        return build / BUILDS;
     }
 
     public static int build(GroupDefinition group) {
