@@ -1,5 +1,6 @@
 package io.concordat.net.internal.frame;
 
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.concordat.bytes.Bytes;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
 import io.concordat.transport.Frame;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * not read. A pulse needs only the sender's I/O thread, and any bytes that delay it count in its place. Rounds are
  * counted instead of time, so a pause of this process is one round, however long it lasts.
  *
+ * <p>An unacknowledged pulse suspends the kernel's keep-alive, and only epoll can limit the retransmissions that take
+ * its place. So under NIO a watching end gives up about as soon as the keep-alive would. An end that never gives up
+ * sends its pulse when bytes arrive, because the other end is then still there to acknowledge it.
+ *
  * <p>Confined to the connection's event loop.
  */
 public final class Liveness extends ChannelInboundHandlerAdapter {
@@ -29,6 +34,7 @@ public final class Liveness extends ChannelInboundHandlerAdapter {
     /** A client must be back within 20 s: a waiter for a lock has a session of 30 s, which it renews every 10 s. */
     public static final int CLIENT_ROUNDS = 5;
 
+    private static final int NIO_ROUNDS = 4;
     private static final int ROUND_SECONDS = 3;
 
     /** No other frame of this kind has a payload. */
@@ -53,7 +59,11 @@ public final class Liveness extends ChannelInboundHandlerAdapter {
 
     /** For an end that depends on the connection. {@code dead} gets the reason, and must close it. */
     public static void watch(Channel channel, OutboundQueue outbound, int mostRounds, Consumer<String> dead) {
-        new Liveness(channel, outbound, mostRounds, dead).start();
+        new Liveness(channel, outbound, roundsFor(channel.getClass(), mostRounds), dead).start();
+    }
+
+    static int roundsFor(Class<? extends Channel> socket, int mostRounds) {
+        return socket == NioSocketChannel.class ? Math.min(mostRounds, NIO_ROUNDS) : mostRounds;
     }
 
     /**
@@ -79,6 +89,9 @@ public final class Liveness extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+        if (dead == null && !heard) {
+            sendPulse();
+        }
         heard = true;
         ctx.fireChannelRead(bytes);
     }
@@ -88,7 +101,7 @@ public final class Liveness extends ChannelInboundHandlerAdapter {
         heard = false;
         if (dead != null && silentRounds == mostRounds) {
             dead.accept("nothing has arrived on the connection for " + silentRounds * ROUND_SECONDS + " s");
-        } else if (dead != null || silentRounds == 0) {
+        } else if (dead != null || !channel.config().isAutoRead()) {
             sendPulse();
         }
     }

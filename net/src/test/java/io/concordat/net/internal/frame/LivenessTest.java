@@ -2,6 +2,7 @@ package io.concordat.net.internal.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.concordat.bytes.Bytes;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
@@ -90,6 +91,27 @@ class LivenessTest {
         pass(3, () -> {});
         assertThat(near.isOpen()).isFalse();
         assertThat(far.isOpen()).isEqualTo(!betweenMembers);
+    }
+
+    @Test
+    void underNioAConnectionIsGivenUpAboutAsSoonAsByTheKeepAlive() {
+        int rounds = Liveness.roundsFor(NioSocketChannel.class, Liveness.MEMBER_ROUNDS);
+        watch(near, rounds);
+        watch(far, Liveness.MEMBER_ROUNDS);
+        pass(LONG_SECONDS, this::bothWays);
+        pass(12, () -> {});
+        assertThat(near.isOpen()).isTrue();
+        pass(3, () -> {});
+        assertThat(near.isOpen()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aVanishedClientGetsNoPulseThatWouldSuspendTheKeepAlive(int secondsIntoRound) {
+        connect(false);
+        pass(LONG_SECONDS + secondsIntoRound, this::bothWays);
+        pass(LONG_SECONDS, () -> {});
+        assertThat(far.outboundMessages()).isEmpty();
     }
 
     @Test
