@@ -29,7 +29,7 @@ public abstract class ReplicaLoop {
     /** The last change of role. Any thread; I/O threads use it as a hint that the loop checks again. */
     public abstract Effect.RoleChanged role();
 
-    /** The monotonic time of the last step. On the loop. */
+    /** The monotonic time of the last step, which is long ago in an idle group: not for new inputs. On the loop. */
     public abstract long now();
 
     /** On the loop, not within a step. Returns the sequence number of the step's write, 0 for none. */

@@ -86,9 +86,9 @@ public final class Batcher {
         return replica.role().role().leads();
     }
 
-    public void bundle(Arrival arrival, long now) {
+    public void bundle(Arrival arrival) {
         arrival.taken().run();
-        Entry entry = pending.admit(arrival, now);
+        Entry entry = pending.admit(arrival, context.now());
         if (entry == null) {
             return;
         }

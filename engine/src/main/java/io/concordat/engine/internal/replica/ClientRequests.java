@@ -90,7 +90,7 @@ final class ClientRequests implements Admission.Owner {
     }
 
     private void order(Arrival arrival) {
-        to.batcher.bundle(arrival, replica.now());
+        to.batcher.bundle(arrival);
     }
 
     private void onLoop(Arrival arrival, Consumer<Arrival> handler) {

@@ -89,6 +89,18 @@ class BatchWaitTest {
         assertThat(batchSizes()).hasSize(5);
     }
 
+    @Test
+    void theLatencyOfARequestLeavesOutTheIdleTimeBeforeIt() {
+        List<Long> latencies = new ArrayList<>();
+        leader.host.onLatency(0, latencies::add, batch -> {});
+        stage.advance(ofMillis(7));
+        leader.submit(client, ContractNode.open(ContractNode.CLIENT));
+        stage.advance(ofMillis(2));
+        decide();
+
+        assertThat(latencies).containsExactly(ofMillis(2).toNanos());
+    }
+
     private void decide() {
         leader.emit(leader.main(), new Effect.Apply(List.copyOf(log.subList(applied, log.size()))));
         applied = log.size();
