@@ -31,6 +31,7 @@ final class FakeNodes implements ClientDialer {
     final List<Arrived> rollCalls = new ArrayList<>();
     final Map<Integer, ClientWire.StatusReply> views = new TreeMap<>();
     final Set<Integer> down = new TreeSet<>();
+    final Set<Integer> inTransit = new TreeSet<>();
     final List<Integer> dialled = new ArrayList<>();
     String rejection = "";
 
@@ -84,6 +85,11 @@ final class FakeNodes implements ClientDialer {
         @Override
         public void close() {
             cut();
+        }
+
+        @Override
+        public boolean inTransit() {
+            return inTransit.contains(node);
         }
 
         void say(Frame frame) {

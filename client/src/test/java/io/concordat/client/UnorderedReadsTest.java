@@ -132,6 +132,36 @@ class UnorderedReadsTest {
     }
 
     @Test
+    void aReadIsNotOrderedWhileItsAnswersArrive() {
+        CompletableFuture<Outcome> read = read();
+        world.nodes.inTransit.addAll(List.of(1, 2));
+        world.runtime.run(LONG.minusMillis(100));
+        List.of(1, 2, 3).forEach(node -> answer(node, "long"));
+
+        assertThat(read).isCompletedWithValue(reply("long"));
+    }
+
+    @Test
+    void answersThatNeverEndDoNotOutlastTheTimeout() {
+        CompletableFuture<Outcome> read = read();
+        world.nodes.inTransit.addAll(List.of(1, 2));
+        world.runtime.run(LONG);
+
+        assertThat(read).isCompletedWithValueMatching(outcome -> outcome.toString().contains("slow link"));
+    }
+
+    @Test
+    void oneVoterThatTricklesDelaysTheOrderedReadByLessThanAnAttempt() {
+        CompletableFuture<Outcome> read = read();
+        world.nodes.inTransit.add(4);
+        world.runtime.run(Duration.ofSeconds(1));
+        assertThat(read).isNotDone();
+        world.runtime.run(Duration.ofSeconds(1));
+
+        assertThat(read).isCompletedWithValue(FROM_THE_LOG);
+    }
+
+    @Test
     void aLostConnectionIsNotWaitedFor() {
         CompletableFuture<Outcome> read = readThatNodeFourDecides();
 

@@ -156,6 +156,14 @@ public interface Transport extends AutoCloseable {
         interface Link {
             void send(Frame frame);
 
+            /**
+             * Whether a frame has arrived only in part, or the connection is backed up with frames to send. A repeated
+             * request or its answer would only queue behind them. Any thread.
+             */
+            default boolean inTransit() {
+                return false;
+            }
+
             void close();
         }
     }

@@ -19,6 +19,8 @@ final class TcpProxy implements AutoCloseable {
     /** Each packet towards the target takes one permit. */
     final Semaphore packets = new Semaphore(PLENTY);
 
+    final Semaphore packetsBack = new Semaphore(PLENTY);
+
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
@@ -44,7 +46,7 @@ final class TcpProxy implements AutoCloseable {
             Socket far = new Socket(target.getAddress(), target.getPort());
             sockets.add(far);
             var unusedThere = threads.submit(() -> pass(near, far, packets));
-            var unusedBack = threads.submit(() -> pass(far, near, new Semaphore(PLENTY)));
+            var unusedBack = threads.submit(() -> pass(far, near, packetsBack));
         }
     }
 

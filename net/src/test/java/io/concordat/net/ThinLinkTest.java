@@ -2,12 +2,16 @@ package io.concordat.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.bytes.Bytes;
+import io.concordat.transport.Frame;
+import io.concordat.transport.Transport.ClientConnection;
+import io.concordat.transport.Transport.ClientDialer;
 import io.concordat.transport.Transport.Lane;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Node 1 reaches node 2 through a relay, which passes on only as many packets as the test allows. */
+/** Node 1 or a client reaches node 2 through a relay, which passes on only as many packets as the test allows. */
 @Timeout(60)
 class ThinLinkTest {
     private final Recorder one = new Recorder(11);
@@ -39,6 +43,31 @@ class ThinLinkTest {
             assertThat(two.quiet()).isTrue();
             relay.packets.release(TcpProxy.PLENTY);
             two.await("BULK from 1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aClientSeesAnAnswerInTransitFromItsFirstBytesToItsLast(boolean tls) throws Exception {
+        try (TestCluster cluster = new TestCluster(tls, 2)) {
+            NettyTransport node = cluster.bound(cluster.config(2));
+            node.start(two, two);
+            TcpProxy relay = cluster.proxy(node.clientAddress());
+            NettyDialer dialer = cluster.dialer(cluster.client, false);
+            dialer.locate(2, relay.address());
+            dialer.dial(2, one);
+            ClientDialer.Link link = (ClientDialer.Link) one.await("opened").detail();
+            ClientConnection client = (ClientConnection) two.await("client opened").detail();
+            relay.packetsBack.drainPermits();
+
+            client.send(Frame.of(Frame.Kind.QUERY_REPLY, 0, Bytes.EMPTY, Bytes.wrap(new byte[50_000])));
+            // Less than one TLS record.
+            relay.packetsBack.release(20);
+            TestCluster.await(link::inTransit);
+
+            relay.packetsBack.release(TcpProxy.PLENTY);
+            one.await("received");
+            TestCluster.await(() -> !link.inTransit());
         }
     }
 }

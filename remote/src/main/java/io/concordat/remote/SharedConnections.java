@@ -156,6 +156,11 @@ final class SharedConnections {
                 }
 
                 @Override
+                public boolean inTransit() {
+                    return open.inTransit();
+                }
+
+                @Override
                 public void close() {
                     if (used && !isRetired(group) && !removed.test(group)) {
                         cut();

@@ -17,6 +17,14 @@ public interface GroupConnection {
 
     boolean open();
 
+    /**
+     * Whether a repeated request would only queue behind a long frame, which may be its own answer. Under PBFT this
+     * must be true of f+1 voters, because f of them can trickle bytes for ever.
+     */
+    default boolean inTransit() {
+        return false;
+    }
+
     void send(Frame frame);
 
     /**

@@ -66,6 +66,11 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
         return link != null && !ended;
     }
 
+    @Override
+    public boolean inTransit() {
+        return link != null && !ended && link.inTransit();
+    }
+
     public boolean wasOpened() {
         return link != null;
     }

@@ -47,7 +47,10 @@ public record SentBundle(
     }
 
     public SentBundle awaitedAtMost(long nanos) {
-        return new SentBundle(
-                connection, bundle, sentAt, queued, aloneUntil, Math.min(giveUpAt, sentAt + nanos), begun);
+        return awaitedUntil(Math.min(giveUpAt, sentAt + nanos));
+    }
+
+    public SentBundle awaitedUntil(long time) {
+        return new SentBundle(connection, bundle, sentAt, queued, aloneUntil, time, begun);
     }
 }

@@ -503,7 +503,11 @@ public final class IdempotentRequests {
                 all.remove();
                 timedOut(call);
             } else if (call.node == 0 && asked != null && call.giveUpAt <= now) {
-                call.asked = null;
+                if (asked.inTransit() && router.sendsTo(asked)) {
+                    call.giveUpAt = now + context.setup.timeouts().attempt();
+                } else {
+                    call.asked = null;
+                }
             }
         }
         pump();
@@ -533,6 +537,9 @@ public final class IdempotentRequests {
         } else if (noEffect && call.node == 0 && context.errors.busy()) {
             code = ErrorCode.BUSY;
             why = "the connection was refused";
+        } else if (call.inFirstAttempt || (asked != null && asked.inTransit())) {
+            code = ErrorCode.TIMEOUT;
+            why = "the answer has not arrived in time; on a slow link, read less at once, or raise the timeout";
         } else if (asked != null) {
             code = ErrorCode.TIMEOUT;
             why = asked.node() == GroupConnection.ALL_MEMBERS

@@ -1,5 +1,6 @@
 package io.concordat.client.internal.reads;
 
+import io.concordat.client.internal.link.Setups;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.link.ClientContext;
@@ -54,12 +55,14 @@ public final class UnorderedReads {
 
         final ReadTally tally;
         final long sentAt;
+        final long deadline;
         long giveUpAt;
 
-        Read(long call, ReadTally tally, long sentAt) {
+        Read(long call, ReadTally tally, long sentAt, long deadline) {
             this.call = call;
             this.tally = tally;
             this.sentAt = sentAt;
+            this.deadline = deadline;
         }
     }
 
@@ -100,7 +103,7 @@ public final class UnorderedReads {
                 setup.nodes(), FaultModel.BYZANTINE.quorum(setup.nodes().size()));
         setup.nodes().stream().filter(node -> !connections.isOpen(node)).forEach(tally::refused);
         if (tally.canAgreeWithout(absent)) {
-            Read read = new Read(call, tally, now);
+            Read read = new Read(call, tally, now, deadline);
             // Half of the caller's time is left for the ordered read.
             read.giveUpAt = now + Math.min(patience + ordered.transferNanos(0), (deadline - now) / 2);
             open.put(send(voters, question), read);
@@ -177,7 +180,10 @@ public final class UnorderedReads {
         long now = context.now();
         for (Map.Entry<Long, Read> each : List.copyOf(open.entrySet())) {
             Read read = each.getValue();
-            if (read.giveUpAt <= now) {
+            if (read.giveUpAt <= now && mayBeArriving(read, now)) {
+                // The wait doubles, because answers that share a slow link do not end together.
+                read.giveUpAt = now + Math.max(GRACE_NANOS, Math.min(now - read.sentAt, (read.deadline - now) / 2));
+            } else if (read.giveUpAt <= now) {
                 absent.addAll(read.tally.missing());
                 if (!read.tally.heardQuorum()) {
                     bePatientFor(2 * (now - read.sentAt));
@@ -187,6 +193,17 @@ public final class UnorderedReads {
         }
         orderHopeless();
         open.values().forEach(read -> wakeUp.by(read.giveUpAt));
+    }
+
+    /**
+     * The first answer may fill a slow link before the others have begun, so for half an attempt one voter suffices.
+     * Later it takes f+1, because f can trickle bytes for ever.
+     */
+    private boolean mayBeArriving(Read read, long now) {
+        long early = Math.min(context.setup.timeouts().attempt() / 2, (read.deadline - read.sentAt) / 4);
+        int doubted = now - read.sentAt < early ? 0 : Setups.toleratedFaults(context.setup);
+        long arriving = connections.of(read.tally.missing()).stream().filter(GroupConnection::inTransit).count();
+        return arriving > doubted && now < read.deadline && !read.tally.heardQuorum();
     }
 
     private void orderHopeless() {

@@ -79,6 +79,11 @@ final class QuorumConnection implements GroupConnection {
         return connected() >= primaryFirst.equal;
     }
 
+    @Override
+    public boolean inTransit() {
+        return primaryFirst.members.get().stream().filter(GroupConnection::inTransit).count() >= primaryFirst.equal;
+    }
+
     long connected() {
         return primaryFirst.members.get().stream().filter(GroupConnection::open).count();
     }

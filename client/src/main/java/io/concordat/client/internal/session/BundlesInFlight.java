@@ -204,7 +204,9 @@ final class BundlesInFlight {
 
     void expire(long now) {
         for (SentBundle sent : List.copyOf(awaited)) {
-            if (sent.giveUpAt() <= now) {
+            if (sent.giveUpAt() <= now && !sent.begun() && sent.connection().inTransit()) {
+                awaited.set(awaited.indexOf(sent), sent.awaitedUntil(now + attemptNanos()));
+            } else if (sent.giveUpAt() <= now) {
                 giveUp(sent);
                 overdue.add(sent);
                 if (!sent.begun()) {

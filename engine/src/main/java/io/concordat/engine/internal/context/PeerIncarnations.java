@@ -124,7 +124,7 @@ public final class PeerIncarnations {
         }
         return "node " + node + " has a signed record of this node's start number " + seen.boot()
                 + ", but this node's disk, which is at start number " + stored.boot()
-                + ", has no record of that start: the disk was rolled back";
+                + ", has no record of that start: the disk was rolled back, or a copy of it has run as this node";
     }
 
     /**

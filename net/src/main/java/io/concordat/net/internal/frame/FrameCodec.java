@@ -1,5 +1,7 @@
 package io.concordat.net.internal.frame;
 
+import java.util.function.LongSupplier;
+import io.netty.channel.ChannelPipeline;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.runtime.Budget;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Frames to bytes and back. */
 public final class FrameCodec {
+    /** A long frame makes progress with each piece of this size. Single bytes must not keep its memory for days. */
+    static final int PROGRESS_BYTES = 64 << 10;
+
     private FrameCodec() {}
 
     /**
@@ -39,6 +44,8 @@ public final class FrameCodec {
         private final ByteBuffer fixed = ByteBuffer.allocate(Frame.FIXED_LENGTH);
         private final CRC32C crc = new CRC32C();
         private final int trusted;
+        private final LongSupplier clock;
+        private long frames;
         private @Nullable Budget held;
         private long counted;
         private long partialSince = WHOLE;
@@ -53,6 +60,11 @@ public final class FrameCodec {
          * @param trusted up to which length memory is taken at once
          */
         public FrameDecoder(int limit, int trusted) {
+            this(limit, trusted, System::nanoTime);
+        }
+
+        FrameDecoder(int limit, int trusted, LongSupplier clock) {
+            this.clock = clock;
             this.limit = () -> limit;
             this.trusted = trusted;
         }
@@ -67,14 +79,25 @@ public final class FrameCodec {
             held = part;
         }
 
-        /** The age of an incomplete frame in nanoseconds; 0 between frames. On the event loop. */
+        /** The nanoseconds since an incomplete frame last made progress; 0 between frames. On the event loop. */
         public long partialNanos(long now) {
             return partialSince == WHOLE ? 0 : now - partialSince;
         }
 
-        /** Whether no part of a frame is here. On the event loop. */
-        public boolean betweenFrames() {
-            return partialSince == WHOLE;
+        /**
+         * Tells {@code whole} after each read whether it has ended with the last byte of a frame. Watches the bytes in
+         * front of TLS, which passes on nothing until a record of up to 16 KiB is complete. On the event loop.
+         */
+        public static void watchReads(ChannelPipeline pipeline, Consumer<Boolean> whole) {
+            FrameDecoder decoder = pipeline.get(FrameDecoder.class);
+            pipeline.addFirst(new ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelRead(ChannelHandlerContext first, Object bytes) {
+                    long before = decoder.frames;
+                    first.fireChannelRead(bytes);
+                    whole.accept(decoder.frames > before && decoder.partialSince == WHOLE);
+                }
+            });
         }
 
         /** Ignores the time so far, in which this side did not read. On the event loop. */
@@ -88,6 +111,8 @@ public final class FrameCodec {
                 ctx.fireChannelRead(message);
                 return;
             }
+            long framesBefore = frames;
+            int piecesBefore = bodyFilled / PROGRESS_BYTES;
             try {
                 while (!ended && in.isReadable()) {
                     Frame frame = next(in);
@@ -97,8 +122,8 @@ public final class FrameCodec {
                 }
                 if (ended || fixed.position() == 0) {
                     partialSince = WHOLE;
-                } else if (partialSince == WHOLE) {
-                    partialSince = System.nanoTime();
+                } else if (partialSince == WHOLE || frames > framesBefore || bodyFilled / PROGRESS_BYTES > piecesBefore) {
+                    partialSince = clock.getAsLong();
                 }
             } catch (MalformedException | NoRoomForFrame e) {
                 end();
@@ -196,6 +221,7 @@ public final class FrameCodec {
             int payloadLength = bodyLength - headerLength;
             List<Bytes> payload =
                     payloadLength == 0 ? List.of() : List.of(Bytes.wrap(bytes, headerLength, payloadLength));
+            frames++;
             fixed.clear();
             body = null;
             release();

@@ -1,5 +1,6 @@
 package io.concordat.net.internal.frame;
 
+import io.netty.channel.ChannelFutureListener;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
 import io.concordat.runtime.Budget;
 import io.concordat.transport.Frame;
@@ -154,7 +155,7 @@ public final class OutboundQueue {
             ByteBuf before = last;
             last = next(room);
             room -= last.readableBytes();
-            channel.write(before, channel.voidPromise());
+            channel.write(before).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE).addListener(done -> progressed());
         }
         // A frame stays in the heap until its last slice has left.
         long leaving = encoded.isEmpty() ? encodedBytes : 0;
@@ -166,14 +167,19 @@ public final class OutboundQueue {
         written.addListener(done -> left(leaving));
     }
 
-    private ByteBuf next(int most) {
+    private ByteBuf next(int room) {
+        int most = Math.min(room, FrameCodec.PROGRESS_BYTES);
         return encoded.element().readableBytes() > most ? encoded.element().readRetainedSlice(most) : encoded.remove();
+    }
+
+    private void progressed() {
+        leavingSince = drains == 0 ? NOTHING : System.nanoTime();
     }
 
     private void left(long bytes) {
         held.giveBack(bytes);
         drains--;
-        leavingSince = drains == 0 ? NOTHING : System.nanoTime();
+        progressed();
         if (!encoded.isEmpty() && !scheduled.getAndSet(true)) {
             // Unlike a plain task, a scheduled one lets the event loop read its sockets first.
             Future<?> unused = channel.eventLoop().schedule(this::drain, 0, TimeUnit.NANOSECONDS);

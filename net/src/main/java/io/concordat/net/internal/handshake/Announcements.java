@@ -1,5 +1,9 @@
 package io.concordat.net.internal.handshake;
 
+import io.concordat.net.internal.trust.Hello;
+import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import io.concordat.bytes.Bytes;
 import java.net.InetAddress;
 import java.util.Comparator;
@@ -44,6 +48,27 @@ public final class Announcements implements AutoCloseable {
                 .filter(each -> each.cluster.equals(cluster))
                 .flatMap(each -> each.of(node).stream())
                 .min(Comparator.comparingLong(announced -> System.nanoTime() - announced.last));
+    }
+
+    /** A member that names no address, as those of release 0.3, is assumed to listen where it dials from. */
+    public static Optional<InetAddress> addressOf(Channel channel, Hello theirs) {
+        if (!(channel.remoteAddress() instanceof InetSocketAddress remote)) {
+            return Optional.empty();
+        }
+        InetAddress source = remote.getAddress();
+        try {
+            InetAddress address = theirs.address().isEmpty()
+                    ? source
+                    : InetAddress.getByAddress(theirs.address().toArray());
+            // A member on another machine must not lead this node to its own, or to a service of its link.
+            boolean unusable = address.isAnyLocalAddress()
+                    || address.isLinkLocalAddress()
+                    || address.isMulticastAddress()
+                    || (address.isLoopbackAddress() && !source.isLoopbackAddress());
+            return unusable ? Optional.empty() : Optional.of(address);
+        } catch (UnknownHostException wrongLength) {
+            return Optional.empty();
+        }
     }
 
     /** Until {@link #close}, clients in this JVM use these announcements too. */

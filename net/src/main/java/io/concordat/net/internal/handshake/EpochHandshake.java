@@ -1,5 +1,7 @@
 package io.concordat.net.internal.handshake;
 
+import io.concordat.transport.Transport.PeerHello;
+import io.concordat.transport.Transport.PeerHello.SignedStart;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
@@ -52,8 +54,13 @@ public final class EpochHandshake {
 
     /** Dials the address of {@code node}, whoever listens there. The future never fails. */
     public CompletableFuture<Outcome> visit(Connector connector, int node) {
+        return visit(connector, node, SignedStart.NONE);
+    }
+
+    /** As above, for a member. Its {@code start} tells it apart from another process with the same key. */
+    public CompletableFuture<Outcome> visit(Connector connector, int node, SignedStart start) {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        connector.connect(hello(node), new ClientHandshake.Result() {
+        connector.connect(hello(node, new PeerHello(start, SignedStart.NONE)), new ClientHandshake.Result() {
             @Override
             public void accepted(ChannelHandlerContext ctx, ClientHandshake hello, Hello theirs) {
                 CompletableFuture<?> unused = exchange(ctx, hello, theirs, true)
@@ -70,13 +77,13 @@ public final class EpochHandshake {
 
     /** Takes over an accepted connection. {@code fromNodes} is false on the port for clients, which send nothing. */
     void answer(ChannelHandlerContext ctx, ChannelHandler handshake, Hello theirs, boolean fromNodes) {
-        Endpoint.write(ctx.channel(), hello(theirs.node()).toFrame());
+        Endpoint.write(ctx.channel(), hello(theirs.node(), Hello.NO_FACTS).toFrame());
         CompletableFuture<?> unused = exchange(ctx, handshake, theirs, fromNodes);
     }
 
-    private Hello hello(int toNode) {
+    private Hello hello(int toNode, PeerHello facts) {
         EpochHistory newest = inbox.newest();
-        return endpoint.hello(ConnectionRole.EPOCHS, toNode, null, 0, Hello.NO_FACTS)
+        return endpoint.hello(ConnectionRole.EPOCHS, toNode, null, 0, facts)
                 .inEpoch(newest == null ? 0 : newest.epoch());
     }
 

@@ -79,8 +79,9 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
 
     private void report(ChannelHandlerContext ctx, RejectReason refusal) {
         endpoint.counters().refused.increment();
-        if (removedNode) {
-            // It may dial for as long as it runs, and no operator of this node can change that.
+        if (removedNode || (role.forNodes() && refusal.code() == ErrorCode.BUSY)) {
+            // It may dial for as long as it runs, and no operator of this node can change that. BUSY means that
+            // another attempt or process has the link, which logs a second process once.
             LOG.debug("refused {}: {}", ctx.channel().remoteAddress(), refusal);
         } else if (endpoint.counters().mayLog()) {
             LOG.warn("refused {}: {}", ctx.channel().remoteAddress(), refusal);

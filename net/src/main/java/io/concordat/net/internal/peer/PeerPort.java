@@ -18,9 +18,6 @@ import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.concordat.transport.Transport.PeerReceiver;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -108,7 +105,7 @@ public final class PeerPort implements PortRole {
         if (link == null) {
             return new RejectReason(ErrorCode.WRONG_IDENTITY, "node " + theirs.node() + " is not a member");
         }
-        addressOf(ctx.channel(), theirs).ifPresent(address -> announcements.heard(theirs.node(), address));
+        Announcements.addressOf(ctx.channel(), theirs).ifPresent(address -> announcements.heard(theirs.node(), address));
         return link.accept(ctx, handshake, theirs);
     }
 
@@ -120,34 +117,16 @@ public final class PeerPort implements PortRole {
         if (link == null || (endpoint.tls() && !enrolment.keys(theirs.node()).contains(key))) {
             return;
         }
-        addressOf(channel, theirs).ifPresent(address -> {
+        if (!link.acceptsVisit(channel, theirs)) {
+            return;
+        }
+        Announcements.addressOf(channel, theirs).ifPresent(address -> {
             if (announcements.heard(theirs.node(), address)
                     && connector.addresses().hasName(theirs.node(), enrolment)) {
                 link.movedTo(address);
             }
         });
         link.cameBack();
-    }
-
-    /** A member that names no address, as those of release 0.3, is assumed to listen where it dials from. */
-    private static Optional<InetAddress> addressOf(Channel channel, Hello theirs) {
-        if (!(channel.remoteAddress() instanceof InetSocketAddress remote)) {
-            return Optional.empty();
-        }
-        InetAddress source = remote.getAddress();
-        try {
-            InetAddress address = theirs.address().isEmpty()
-                    ? source
-                    : InetAddress.getByAddress(theirs.address().toArray());
-            // A member on another machine must not lead this node to its own, or to a service of its link.
-            boolean unusable = address.isAnyLocalAddress()
-                    || address.isLinkLocalAddress()
-                    || address.isMulticastAddress()
-                    || (address.isLoopbackAddress() && !source.isLoopbackAddress());
-            return unusable ? Optional.empty() : Optional.of(address);
-        } catch (UnknownHostException wrongLength) {
-            return Optional.empty();
-        }
     }
 
     /** Tells each peer to which nodes this one is connected, if that has changed. Call it on one thread. */

@@ -1,5 +1,6 @@
 package io.concordat.net.internal.peer;
 
+import io.concordat.transport.Transport.PeerHello.SignedStart;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.internal.handshake.Connector;
@@ -96,8 +97,10 @@ public final class PeerVisits {
         schedules.forEach((node, schedule) -> {
             if (!schedule.visiting && !schedule.informed && now - schedule.due >= 0) {
                 schedule.visiting = true;
+                SignedStart start = links.stream().filter(link -> link.node() == node).findAny()
+                        .map(link -> link.hello().start()).orElse(SignedStart.NONE);
                 CompletableFuture<?> unused =
-                        exchange.visit(connector, node).thenAccept(outcome -> visited(node, schedule, outcome));
+                        exchange.visit(connector, node, start).thenAccept(outcome -> visited(node, schedule, outcome));
             }
         });
     }

@@ -3,6 +3,10 @@ package io.concordat.net.internal.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.channel.ChannelPromise;
+import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayList;
+import java.util.List;
 import io.concordat.bytes.Bytes;
 import io.concordat.runtime.Budget;
 import io.concordat.transport.Frame;
@@ -57,6 +61,28 @@ class OutboundQueueTest {
 
         assertThatThrownBy(channel::finishAndReleaseAll).isInstanceOf(ClosedChannelException.class);
 
+        assertThat(held.taken()).isZero();
+    }
+
+    @Test
+    void eachPieceThatTheSocketTakesOfALargeFrameIsProgress() {
+        List<ChannelPromise> pieces = new ArrayList<>();
+        channel.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void write(ChannelHandlerContext ctx, Object piece, ChannelPromise taken) {
+                ReferenceCountUtil.release(piece);
+                pieces.add(taken);
+            }
+        });
+        queue.offer(Frame.of(Frame.Kind.QUERY_REPLY, 1, Bytes.EMPTY, Bytes.wrap(new byte[900_000])));
+        channel.runPendingTasks();
+
+        assertThat(pieces).hasSizeGreaterThan(900_000 / FrameCodec.PROGRESS_BYTES);
+        for (ChannelPromise piece : pieces) {
+            long before = System.nanoTime();
+            piece.trySuccess();
+            assertThat(queue.stalledNanos(before)).isNotPositive();
+        }
         assertThat(held.taken()).isZero();
     }
 }

@@ -68,6 +68,25 @@ class PeerLinkTest {
         }
     }
 
+    @Test
+    void aReplacedProcessIsRefusedOnlyWhileItsSuccessorIsConnected() throws Exception {
+        try (TestCluster cluster = new TestCluster(false, 2);
+                Probe first = probe(cluster)) {
+            started(cluster);
+            assertThat(dial(cluster, first, Lane.CONTROL, 7, 1)).isEqualTo("welcome");
+            try (Probe second = probe(cluster)) {
+                for (Lane lane : Lane.values()) {
+                    assertThat(dial(cluster, second, lane, 8, 1)).isEqualTo("welcome");
+                }
+                assertThat(two.next().what()).isEqualTo("connected 1");
+                assertThat(dial(cluster, first, Lane.CONTROL, 7, 2)).isEqualTo("BUSY");
+                assertThat(two.quiet()).isTrue();
+            }
+            assertThat(two.next().what()).isEqualTo("disconnected 1");
+            assertThat(dial(cluster, first, Lane.CONTROL, 7, 3)).isEqualTo("welcome");
+        }
+    }
+
     private void started(TestCluster cluster) {
         cluster.bound(cluster.config(2)).start(two, two);
     }

@@ -1,0 +1,56 @@
+package io.concordat.net.internal.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.transport.Transport.PeerHello.SignedStart;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class PeerProcessesTest {
+    private static final SignedStart ORIGINAL = new SignedStart(5, 100, Bytes.EMPTY);
+    private static final SignedStart COPY = new SignedStart(5, 200, Bytes.EMPTY);
+    private static final SignedStart SECOND_COPY = new SignedStart(5, 300, Bytes.EMPTY);
+    private static final SignedStart RESTARTED = new SignedStart(6, 400, Bytes.EMPTY);
+    private static final SignedStart ON_A_NEW_DISK = new SignedStart(1, 500, Bytes.EMPTY);
+
+    private final PeerProcesses processes = new PeerProcesses();
+
+    @Test
+    void allEarlierProcessesAreReplacedButNoNewOne() {
+        List.of(ORIGINAL, COPY, SECOND_COPY, ORIGINAL).forEach(processes::linked);
+        assertThat(List.of(COPY, SECOND_COPY)).allMatch(processes::wasReplaced);
+        assertThat(List.of(ORIGINAL, RESTARTED, ON_A_NEW_DISK)).noneMatch(processes::wasReplaced);
+    }
+
+    @Test
+    void aDelayedHelloDoesNotKeepOutTheRestartedMember() {
+        List.of(RESTARTED, ORIGINAL).forEach(processes::linked);
+        assertThat(processes.wasReplaced(RESTARTED)).isFalse();
+    }
+
+    @Test
+    void aVisitorIsASecondProcessIfTheLinkedOneKeepsSending() {
+        processes.linked(ORIGINAL);
+        assertThat(LongStream.rangeClosed(1, 4).mapToObj(frames -> processes.visitedBySecond(COPY, frames)))
+                .containsExactly(false, false, false, true);
+    }
+
+    @Test
+    void aVisitorBesideADeadLinkHasRestarted() {
+        processes.linked(ORIGINAL);
+        for (int visit = 0; visit < 20; visit++) {
+            assertThat(processes.visitedBySecond(RESTARTED, 77)).isFalse();
+        }
+    }
+
+    @Test
+    void theLinkedProcessMayVisitToo() {
+        processes.linked(ORIGINAL);
+        for (int frames = 0; frames < 20; frames++) {
+            assertThat(processes.visitedBySecond(ORIGINAL, frames)).isFalse();
+            assertThat(processes.visitedBySecond(SignedStart.NONE, frames)).isFalse();
+        }
+    }
+}
