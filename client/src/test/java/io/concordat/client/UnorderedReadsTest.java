@@ -147,7 +147,8 @@ class UnorderedReadsTest {
         world.nodes.inTransit.addAll(List.of(1, 2));
         world.runtime.run(LONG);
 
-        assertThat(read).isCompletedWithValueMatching(outcome -> outcome.toString().contains("slow link"));
+        assertThat(read)
+                .isCompletedWithValueMatching(outcome -> outcome.toString().contains("slow link"));
     }
 
     @Test

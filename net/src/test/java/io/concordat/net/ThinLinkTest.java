@@ -57,7 +57,8 @@ class ThinLinkTest {
             dialer.locate(2, relay.address());
             dialer.dial(2, one);
             ClientDialer.Link link = (ClientDialer.Link) one.await("opened").detail();
-            ClientConnection client = (ClientConnection) two.await("client opened").detail();
+            ClientConnection client =
+                    (ClientConnection) two.await("client opened").detail();
             relay.packetsBack.drainPermits();
 
             client.send(Frame.of(Frame.Kind.QUERY_REPLY, 0, Bytes.EMPTY, Bytes.wrap(new byte[50_000])));

@@ -1,6 +1,5 @@
 package io.concordat.client.internal.reads;
 
-import io.concordat.client.internal.link.Setups;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.link.ClientContext;
@@ -8,6 +7,7 @@ import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.Messages;
 import io.concordat.client.internal.link.Messages.Answer;
 import io.concordat.client.internal.link.NodeConnections;
+import io.concordat.client.internal.link.Setups;
 import io.concordat.client.internal.reads.IdempotentRequests.FirstAttempt;
 import io.concordat.client.internal.reads.IdempotentRequests.FrameFactory;
 import io.concordat.client.internal.reads.IdempotentRequests.Request;
@@ -202,7 +202,9 @@ public final class UnorderedReads {
     private boolean mayBeArriving(Read read, long now) {
         long early = Math.min(context.setup.timeouts().attempt() / 2, (read.deadline - read.sentAt) / 4);
         int doubted = now - read.sentAt < early ? 0 : Setups.toleratedFaults(context.setup);
-        long arriving = connections.of(read.tally.missing()).stream().filter(GroupConnection::inTransit).count();
+        long arriving = connections.of(read.tally.missing()).stream()
+                .filter(GroupConnection::inTransit)
+                .count();
         return arriving > doubted && now < read.deadline && !read.tally.heardQuorum();
     }
 

@@ -81,7 +81,10 @@ final class QuorumConnection implements GroupConnection {
 
     @Override
     public boolean inTransit() {
-        return primaryFirst.members.get().stream().filter(GroupConnection::inTransit).count() >= primaryFirst.equal;
+        return primaryFirst.members.get().stream()
+                        .filter(GroupConnection::inTransit)
+                        .count()
+                >= primaryFirst.equal;
     }
 
     long connected() {

@@ -1,7 +1,5 @@
 package io.concordat.net.internal.frame;
 
-import java.util.function.LongSupplier;
-import io.netty.channel.ChannelPipeline;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.runtime.Budget;
@@ -12,11 +10,13 @@ import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +122,9 @@ public final class FrameCodec {
                 }
                 if (ended || fixed.position() == 0) {
                     partialSince = WHOLE;
-                } else if (partialSince == WHOLE || frames > framesBefore || bodyFilled / PROGRESS_BYTES > piecesBefore) {
+                } else if (partialSince == WHOLE
+                        || frames > framesBefore
+                        || bodyFilled / PROGRESS_BYTES > piecesBefore) {
                     partialSince = clock.getAsLong();
                 }
             } catch (MalformedException | NoRoomForFrame e) {

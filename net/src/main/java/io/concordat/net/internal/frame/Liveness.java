@@ -1,12 +1,12 @@
 package io.concordat.net.internal.frame;
 
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.concordat.bytes.Bytes;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
 import io.concordat.transport.Frame;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package io.concordat.net.internal.frame;
 
-import io.netty.channel.ChannelFutureListener;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
 import io.concordat.runtime.Budget;
 import io.concordat.transport.Frame;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -155,7 +155,9 @@ public final class OutboundQueue {
             ByteBuf before = last;
             last = next(room);
             room -= last.readableBytes();
-            channel.write(before).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE).addListener(done -> progressed());
+            channel.write(before)
+                    .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE)
+                    .addListener(done -> progressed());
         }
         // A frame stays in the heap until its last slice has left.
         long leaving = encoded.isEmpty() ? encodedBytes : 0;

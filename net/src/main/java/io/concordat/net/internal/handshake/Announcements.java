@@ -1,11 +1,11 @@
 package io.concordat.net.internal.handshake;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.net.internal.trust.Hello;
 import io.netty.channel.Channel;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import io.concordat.bytes.Bytes;
-import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;

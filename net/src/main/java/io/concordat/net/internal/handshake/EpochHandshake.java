@@ -1,7 +1,5 @@
 package io.concordat.net.internal.handshake;
 
-import io.concordat.transport.Transport.PeerHello;
-import io.concordat.transport.Transport.PeerHello.SignedStart;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
@@ -13,6 +11,8 @@ import io.concordat.net.internal.trust.Hello;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.concordat.transport.Frame;
+import io.concordat.transport.Transport.PeerHello;
+import io.concordat.transport.Transport.PeerHello.SignedStart;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;

@@ -105,7 +105,8 @@ public final class PeerPort implements PortRole {
         if (link == null) {
             return new RejectReason(ErrorCode.WRONG_IDENTITY, "node " + theirs.node() + " is not a member");
         }
-        Announcements.addressOf(ctx.channel(), theirs).ifPresent(address -> announcements.heard(theirs.node(), address));
+        Announcements.addressOf(ctx.channel(), theirs)
+                .ifPresent(address -> announcements.heard(theirs.node(), address));
         return link.accept(ctx, handshake, theirs);
     }
 

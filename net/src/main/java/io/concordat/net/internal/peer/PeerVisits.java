@@ -1,6 +1,5 @@
 package io.concordat.net.internal.peer;
 
-import io.concordat.transport.Transport.PeerHello.SignedStart;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.internal.handshake.Connector;
@@ -10,6 +9,7 @@ import io.concordat.net.internal.socket.HostNames;
 import io.concordat.net.internal.trust.Enrolment;
 import io.concordat.net.internal.trust.Enrolment.LastListing;
 import io.concordat.net.internal.trust.Hello.RejectReason;
+import io.concordat.transport.Transport.PeerHello.SignedStart;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -97,8 +97,11 @@ public final class PeerVisits {
         schedules.forEach((node, schedule) -> {
             if (!schedule.visiting && !schedule.informed && now - schedule.due >= 0) {
                 schedule.visiting = true;
-                SignedStart start = links.stream().filter(link -> link.node() == node).findAny()
-                        .map(link -> link.hello().start()).orElse(SignedStart.NONE);
+                SignedStart start = links.stream()
+                        .filter(link -> link.node() == node)
+                        .findAny()
+                        .map(link -> link.hello().start())
+                        .orElse(SignedStart.NONE);
                 CompletableFuture<?> unused =
                         exchange.visit(connector, node, start).thenAccept(outcome -> visited(node, schedule, outcome));
             }

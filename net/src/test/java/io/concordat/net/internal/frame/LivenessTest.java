@@ -2,7 +2,6 @@ package io.concordat.net.internal.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.concordat.bytes.Bytes;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
@@ -12,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
