@@ -125,6 +125,7 @@ class BadCommandTest {
             assertThat(node.configuration().clients())
                     .noneMatch(client -> client.name().equals("payroll"));
         }
+        assertThat(run(state + " --history --at " + before + CODE).err()).contains("before-recovery-ID");
     }
 
     @Test

@@ -166,6 +166,19 @@ class JoinTest {
                         .out())
                 .contains("second")
                 .doesNotContain("erased");
+
+        // The voter keeps its log for a while, for the replica that has just left.
+        Ran last = null;
+        for (String command : List.of("counter add late", "counter delete late", "counter add third")) {
+            cluster.json(command).exits(0);
+            last = cluster.json("snapshot save --all").exits(0);
+        }
+        cluster.stop(1);
+        String log =
+                Ran.json("inspect", "log", cluster.home(1).toString()).exits(0).out();
+        assertThat(last.err().contains("node 1 keeps older entries of group main"))
+                .as("a warning, in %s", last.err())
+                .isEqualTo(log.contains("name\":\"late"));
     }
 
     @Test

@@ -157,13 +157,14 @@ final class ReplicaSnapshots {
                 try {
                     LogStart start = LogStart.decode(put.term(), put.hash(), put.payload());
                     progress.after(write.ioSeq(), () -> {
+                        // In this order, so that a status with the new snapshot also has the new start of the log.
+                        firstIndex = start.boundary().index() + 1;
                         snapshotIndex = start.snapshot().index();
                         boolean installed = start.boundary().index() == snapshotIndex;
                         if (installed && start.snapshot().id().leastStoreBytes() > 0) {
                             kept.marks.keepOnlyNewest();
                         }
                         kept.marks.marked(write.ioSeq(), snapshotIndex);
-                        firstIndex = start.boundary().index() + 1;
                     });
                 } catch (MalformedException e) {
                     throw new Invariant.Violation("a mark that cannot be read back: " + e.getMessage());

@@ -3,7 +3,6 @@ package io.concordat.engine.internal.restore;
 import io.concordat.batch.LogEntry;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.RestoreFloor;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
@@ -111,11 +110,8 @@ public final class LogSurvey {
     }
 
     private String adviceFor(long index) {
-        Configuration known = history.configuration();
-        if (known != null && index < Math.min(states.earliest(), RestoreFloor.of(known.settings()))) {
-            return "That index is from before a restore or a recovery. A recovery has kept the old log in"
-                    + " before-recovery-ID, in the directory of the recovered member: inspect that, or"
-                    + " recover a copy of it.";
+        if (index < states.earliest() && EarlierCluster.had(index, history)) {
+            return "That index is from before a restore or a recovery. " + EarlierCluster.ADVICE;
         }
         return (index <= last && states.beginAfterRepair()
                         ? "Its earlier states may hold the damage that it has repaired since. "

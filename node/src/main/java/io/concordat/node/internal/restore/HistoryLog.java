@@ -9,6 +9,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.LogPositions;
 import io.concordat.engine.internal.log.StoredLog;
+import io.concordat.engine.internal.restore.EarlierCluster;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.protocol.LogStart;
@@ -77,7 +78,7 @@ public final class HistoryLog extends StoredLog {
                     Advice.with(
                             "the history lacks entry " + replayed.first() + ": it begins at entry " + first(),
                             "Pass --base with a backup from index " + (first() - 1)
-                                    + " or later, or try another member."));
+                                    + " or later, or try another member." + adviceOnEarlierCluster(replayed.first())));
         }
         if (replayed.overlaps(0, doubted)) {
             throw cannotReplay(describeDoubt(), doubted, "");
@@ -195,6 +196,13 @@ public final class HistoryLog extends StoredLog {
                 + (times.isEmpty()
                         ? ""
                         : ", from " + Instant.ofEpochMilli(times.first()) + " to " + Instant.ofEpochMilli(times.last()))
-                + (first() > origin().index() + 1 ? ". Earlier entries are not kept." : ".");
+                + (first() > origin().index() + 1 ? ". Earlier entries are not kept." : ".")
+                + adviceOnEarlierCluster(origin().index() + 1);
+    }
+
+    private String adviceOnEarlierCluster(long index) {
+        return EarlierCluster.had(index, history())
+                ? " This cluster began with a restore or a recovery. " + EarlierCluster.ADVICE
+                : "";
     }
 }
