@@ -229,6 +229,10 @@ final class PbftProofs implements ProofRules {
 
         @Override
         public @Nullable String end(LogTail tail) {
+            // No certificate covers a term. Terms never fall within an epoch, so the last one stands for all.
+            if (tail.term() != 0) {
+                return "its term is " + tail.term() + ", but under PBFT every entry has term 0";
+            }
             for (Map.Entry<Long, Hash> open : accepted.tailMap(tail.index() + 1).entrySet()) {
                 if (!open.getValue().equals(bodies.get(open.getKey()))) {
                     return "the batch of the accepted proposal for slot " + open.getKey() + " is missing";

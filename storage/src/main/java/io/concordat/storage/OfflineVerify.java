@@ -21,25 +21,34 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.ProtocolStart.Recovery;
+import io.concordat.protocol.SnapshotMark;
 import io.concordat.storage.DataDirectory.Identity;
+import io.concordat.storage.internal.history.HistoryAudit;
 import io.concordat.storage.internal.legacy.FormatOneSlots;
 import io.concordat.storage.internal.segments.SegmentDamage;
 import io.concordat.storage.internal.segments.StoppedSegments;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the data directory of a stopped node, or a copy of it, without changing a byte. */
 public final class OfflineVerify {
     private static final String UNSEALED = "no seal, the node was not stopped cleanly: not covered are ";
+    private static final int MAX_NOTE_BYTES = 256 << 20;
     private static final Pattern IN_TABLE = Pattern.compile("in \\S*?(\\d+\\.sst) offset (\\d+)");
 
     /** RocksDB passes on only the text of a system error. */
@@ -55,6 +64,8 @@ public final class OfflineVerify {
     private @Nullable Mismatch torn;
 
     private final List<String> tornEnds = new ArrayList<>();
+    private final Map<Integer, States> states = new TreeMap<>();
+    private int node;
 
     private OfflineVerify(Path directory, AuditTerms terms, Collection<Integer> expected) {
         this.directory = directory;
@@ -92,7 +103,7 @@ public final class OfflineVerify {
             checkRocksFiles();
         }
         try {
-            walk();
+ walk(sealed);
         } catch (StorageException e) {
             if (broken == null && mismatches.isEmpty() && blamesTheReader(e)) {
                 throw e;
@@ -107,7 +118,7 @@ public final class OfflineVerify {
                 + (tornEnds.isEmpty()
                         ? "a record torn off at the very end without a trace"
                         : String.join(", ", tornEnds));
-        return new Verification(sealed, groups, mismatches, sealed ? "" : note);
+        return new Verification(sealed, groups, mismatches, sealed ? "" : note, node, states);
     }
 
     /** Whether the data may be sound, and only this process is unable to read it. */
@@ -195,11 +206,44 @@ public final class OfflineVerify {
                 : new Mismatch(torn.file(), torn.offset(), torn.record(), message);
     }
 
-    private void walk() throws IOException {
+    private void walk(boolean sealed) throws IOException {
         Identity identity = Identity.read(directory.resolve("IDENTITY"));
-        if (identity.fresh() && !LogStore.holdsLog(directory)) {
+        node = identity.node();
+        LogAudit.Epochs epochs = terms.epochs();
+        if (epochs != null && node != 0 && !epochs.known().cluster().equals(identity.cluster())) {
+            mismatches.add(new Mismatch("IDENTITY", -1, "", "it belongs to cluster " + identity.cluster().toHex() + ", and the keys to " + epochs.known().cluster().toHex()));
             return;
         }
+        if (!identity.fresh() || LogStore.holdsLog(directory)) {
+            checkGroups(identity);
+        }
+        checkNotes();
+        for (HistoryAudit.Damage damage : HistoryAudit.of(directory, identity.cluster())) {
+            Mismatch found = new Mismatch(Volume.name(directory, damage.file()), damage.offset(), damage.record(), damage.what());
+            if (damage.cutShort() && !sealed) {
+                tornAt(found);
+            } else {
+                mismatches.add(found);
+            }
+        }
+    }
+
+    private void checkNotes() throws IOException {
+        for (String name : DataFiles.names(directory)) {
+            // An ending marks an unfinished file.
+            if (StoredFile.named(name).equals(Optional.of(StoredFile.NOTE)) && !name.contains(".")) {
+                try (InputStream in = Files.newInputStream(directory.resolve(name))) {
+                    Bytes note = Bytes.wrap(in.readNBytes(MAX_NOTE_BYTES));
+                    int end = note.length() - Hash.LENGTH;
+                    if (end < 0 || !Hash.of(note.slice(0, end)).bytes().equals(note.slice(end, Hash.LENGTH))) {
+                        mismatches.add(new Mismatch(name, 0, "the file " + name, "checksum mismatch"));
+                    }
+                }
+            }
+        }
+    }
+
+    private void checkGroups(Identity identity) throws IOException {
         try (ReadOnlyDisk disk = ReadOnlyDisk.open(directory)) {
             disk.verifyTables();
             SegmentDamage end = disk.store() instanceof StoppedSegments segments ? segments.torn() : null;
@@ -226,7 +270,7 @@ public final class OfflineVerify {
                             "it says that this node never ran, but its log was opened " + report.boots() + " times"));
                 }
                 judge(report);
-                checkSnapshots(disk, group, report.start());
+                checkSnapshots(disk, report);
                 groups.add(report);
             }
         }
@@ -272,18 +316,31 @@ public final class OfflineVerify {
     }
 
     /**
-     * Checks every snapshot of a group: manifests, each chunk, and the state hash of the whole. A log that has lost its
-     * first entries needs one of them.
+     * Checks the snapshots and the saved state of a group: manifests, each chunk, and the state hash of the whole. A
+     * log that has lost its first entries needs one of the snapshots.
      */
-    private void checkSnapshots(Disk disk, int group, @Nullable LogStart start) throws IOException {
+    private void checkSnapshots(Disk disk, LogAudit.Report log) throws IOException {
+int group = log.group();
+LogStart start = log.start();
         String number = Integer.toUnsignedString(group);
         SnapshotStore store = SnapshotStore.open(disk.snapshots(group));
         List<DamagedSnapshotException> damaged = new ArrayList<>(store.damaged());
         boolean continued = start == null || start.boundary().index() == 0;
-        for (Manifest manifest : store.manifests()) {
+        Manifest signed = signedSnapshot(store, log);
+        List<Manifest> stored = Stream.concat(store.manifests().stream(), Stream.ofNullable(store.saved())).distinct().toList();
+        states.put(group, new States(signed == null ? null : "snapshots/" + number + "/" + signed.file(), stored.stream().anyMatch(each -> each.store() != null)));
+        if (store.unreadableSaved() != null) {
+            mismatches.add(new Mismatch("snapshots/" + number + "/" + store.unreadableSaved(), 0, "group " + number + " saved state", "its manifest is damaged"));
+        }
+        for (Manifest manifest : stored) {
             try {
-                LoadedSnapshot.verifyContent(store, manifest);
-                continued |= start != null
+                if (manifest.equals(signed)) {
+                    // The signatures cover only the state, so the rest of the manifest must follow from it.
+                    LoadedSnapshot.verify(store, manifest);
+                } else {
+                    LoadedSnapshot.verifyContent(store, manifest);
+                }
+                continued |= start != null && store.manifests().contains(manifest)
                         && SnapshotStart.leadsOn(
                                 start.boundary(), start.snapshot(), manifest, index -> hash(disk, group, index));
             } catch (DamagedSnapshotException e) {
@@ -301,6 +358,25 @@ public final class OfflineVerify {
                     "group " + number + " snapshot " + start.snapshot().index(),
                     "the log begins after " + start.boundary().index() + " and no whole snapshot leads there"));
         }
+    }
+
+    /**
+     * The marked snapshot, if a quorum has signed it. An honest member may lack it, because it discards a damaged
+     * snapshot, and may have a differing one beside it after a repair. But it never has another one in its place.
+     */
+    private @Nullable Manifest signedSnapshot(SnapshotStore store, LogAudit.Report log) {
+        LogStart start = log.start();
+        if (start == null || !Objects.equals(log.provedFrom(), start.snapshot().index())) {
+            return null;
+        }
+        SnapshotMark marked = start.snapshot();
+        List<Manifest> atMark = store.manifests().stream().filter(each -> each.index() == marked.index()).toList();
+        Manifest signed = atMark.stream().filter(each -> each.mark().equals(marked)).findFirst().orElse(null);
+        if (signed == null && !atMark.isEmpty()) {
+            String group = Integer.toUnsignedString(log.group());
+            mismatches.add(new Mismatch("snapshots/" + group + "/" + atMark.get(0).file(), 0, "group " + group + " snapshot " + marked.index(), "it is not the signed snapshot that the log names"));
+        }
+        return signed;
     }
 
     private static Hash hash(Disk disk, int group, long index) throws StorageException {
@@ -351,9 +427,12 @@ public final class OfflineVerify {
      * @param groups the logs that are whole, in the order of their numbers
      * @param mismatches the first of each kind, empty when all is well
      * @param note what was not covered, empty when everything was
+     * @param node the number in the file IDENTITY; 0 if there is none
+     * @param states by the numbers of the {@code groups}
      */
-    public record Verification(boolean sealed, List<LogAudit.Report> groups, List<Mismatch> mismatches, String note) {
-        public Verification {
+    public record Verification(boolean sealed, List<LogAudit.Report> groups, List<Mismatch> mismatches, String note, int node, Map<Integer, States> states) {
+public Verification {
+states = Map.copyOf(states);
             groups = List.copyOf(groups);
             mismatches = List.copyOf(mismatches);
         }
@@ -362,6 +441,14 @@ public final class OfflineVerify {
             return mismatches.isEmpty();
         }
     }
+
+    /**
+     * The stored states of one group.
+     *
+     * @param signed the file of the snapshot that a quorum has signed; null if there is none
+     * @param durableStore whether one of them refers to a durable store
+     */
+    public record States(@Nullable String signed, boolean durableStore) {}
 
     /**
      * One damaged or missing part.

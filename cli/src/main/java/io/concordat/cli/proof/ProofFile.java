@@ -13,6 +13,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.KnownEpochs;
 import io.concordat.cli.CommandFailed;
 import io.concordat.crypto.Verifier.CachingVerifier;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
@@ -59,8 +60,12 @@ final class ProofFile {
 
     private final ClusterFile cluster;
     private final EpochProofs known;
+private final KnownEpochs epochs;
+private final boolean json;
 
-    private ProofFile(EpochProofs known) {
+    private ProofFile(EpochProofs known, boolean json) {
+this.json = json;
+this.epochs = new KnownEpochs(known.history());
         this.cluster = known.first();
         this.known = known;
     }
@@ -83,13 +88,13 @@ final class ProofFile {
     }
 
     /** Checks every proof in {@code file}. Of each: {@code ok}, and what it proves, or the field that is wrong. */
-    static List<Map<String, Object>> check(InputFile file, EpochProofs known) throws IOException {
+    static List<Map<String, Object>> check(InputFile file, EpochProofs known, boolean json) throws IOException {
         Bytes content = file.first(MAX_BYTES + 1);
         if (content.length() > MAX_BYTES) {
             throw CommandFailed.usage(file.name() + " is too large for a proof file", "what --receipt or export wrote");
         }
         return ProofText.objects(SavedText.decode(content.toArray())).stream()
-                .map(new ProofFile(known)::check)
+                .map(new ProofFile(known, json)::check)
                 .toList();
     }
 
@@ -154,14 +159,31 @@ final class ProofFile {
                     ? new NotProof("receipt", error)
                     : new NotProof(error.substring(0, colon), error.substring(colon + 2));
         }
+        GroupContext at = receipt.context();
+        String outside = epochs.extendedBy(keys.history()).outOfBounds(at.group(), at.epoch(), receipt.batch().index());
+        if (outside != null) {
+            throw new NotProof("index", outside);
+        }
         try {
-            return ReceiptFacts.of(receipt, known);
+            return withOrigin(ReceiptFacts.of(receipt, known), at, keys);
         } catch (MalformedException e) {
             throw new NotProof("number", String.valueOf(e.getMessage()));
         }
     }
 
-    private static Map<String, Object> evidence(JsonNode in, EpochProofs keys) throws NotProof {
+    private Map<String, Object> withOrigin(Map<String, Object> facts, GroupContext at, EpochProofs keys) {
+        Unproved unproved = new Unproved();
+        unproved.addIfLater(epochs, at.epoch());
+        if (epochs.hasEnded(at.group(), at.epoch())) {
+            unproved.add(Unproved.Part.ENDED_EPOCHS, "epoch " + at.epoch());
+        }
+        facts.put("cluster", at.cluster().toHex());
+        facts.put("protocol", keys.history().roster().protocol());
+        facts.putAll(unproved.facts(json));
+        return facts;
+    }
+
+    private Map<String, Object> evidence(JsonNode in, EpochProofs keys) throws NotProof {
         GroupContext context = readContext(in);
         Evidence evidence = new Evidence(
                 in.path("signer").asInt(),
@@ -179,7 +201,7 @@ final class ProofFile {
         }
         Map<String, Object> out = Json.object("ok", true, "proves", "equivocation");
         out.putAll(statement(evidence));
-        return out;
+return withOrigin(out, context, keys);
     }
 
     /** The keys that reach exactly to the epoch of {@code proof}. */

@@ -1,45 +1,25 @@
 package io.concordat.cli.proof;
 
-import io.concordat.change.Configuration;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.PathArguments;
 import io.concordat.cli.internal.UnusedOptions;
-import io.concordat.config.Settings;
-import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.disk.StorageException;
-import io.concordat.engine.internal.log.EpochRecords;
-import io.concordat.engine.internal.log.LogAudit;
-import io.concordat.engine.internal.log.LogAudit.AuditTerms;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.files.BackupFile;
-import io.concordat.files.ClusterFile;
-import io.concordat.files.ConfigRefused;
-import io.concordat.files.EpochsFile;
 import io.concordat.files.FileErrors;
 import io.concordat.files.InputFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.Json;
-import io.concordat.node.internal.local.LocalCluster;
-import io.concordat.node.internal.local.SingleMemberFile;
 import io.concordat.node.internal.restore.BackupSnapshots;
 import io.concordat.node.internal.restore.ServiceDump;
 import io.concordat.remote.Backup;
-import io.concordat.remote.Protocols;
-import io.concordat.storage.DurableFiles;
-import io.concordat.storage.OfflineVerify;
 import io.concordat.storage.OfflineVerify.Mismatch;
 import io.concordat.storage.OfflineVerify.Verification;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +33,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "verify",
         description = "Check a backup, a receipt, exported evidence, or the directory of a stopped node (or a"
-                + " copy of it). It checks every byte and, under PBFT, every signature. It needs only public"
-                + " keys, and no running node.",
+                + " copy of it). It finds damage, checks what a PBFT quorum has signed, and names the rest as"
+                + " unproved. It needs only public keys, and no running node.",
         footer = {
             "",
             "Examples:",
@@ -73,8 +53,8 @@ public final class VerifyCommand extends ResultCommand {
             names = "--keys",
             paramLabel = "DIR/cluster.toml",
             converter = PathArguments.Source.class,
-            description = "The file with the public keys against which a file of proofs is checked. A node's"
-                    + " directory has its own copy.")
+            description = "Your own file of public keys. The file epochs beside it is used too. Without it, a"
+                    + " directory or a backup is checked against its own copy.")
     private @Nullable Path keys;
 
     @Mixin
@@ -82,7 +62,7 @@ public final class VerifyCommand extends ResultCommand {
 
     @Override
     public Integer call() throws IOException {
-        Path known = keys;
+        
         if (Files.notExists(home)) {
             throw CommandFailed.usage(
                     "there is no " + home,
@@ -92,35 +72,16 @@ public final class VerifyCommand extends ResultCommand {
             try (InputFile file = InputFile.open(home)) {
                 file.refuseTerminal();
                 ServiceDump dump = ServiceDump.of(file);
-                boolean backup = dump != null || BackupFile.isBackup(file);
-                unused.noteIf(backup, "for a backup, whose origin is therefore not checked", "--keys");
+unused.noteIf(dump != null, "for a snapshot of another system, whose origin is therefore not checked", "--keys");
                 if (dump != null) {
                     return dump(dump);
                 }
-                return backup ? backup(file) : proofs(file);
+                return BackupFile.isBackup(file) ? backup(file) : proofs(file);
             }
         }
         FileErrors.requireAccess(home.resolve(NodeFile.DATA));
-        LocalCluster alone = known == null ? SingleMemberFile.read(home) : null;
-        ClusterFile cluster = alone == null
-                ? ClusterFile.read(known == null ? home.resolve(ClusterFile.NAME) : known)
-                : alone.file("raft", Settings.NONE);
-        List<Integer> groups =
-                cluster.groups().stream().map(ClusterFile.GroupEntry::id).toList();
-        Configuration first =
-                Configuration.first(cluster.roster(), List.of(), List.of(), cluster.settings(), cluster.revision());
-        // Only its program has the limits of a group of one.
-        AuditTerms terms = new AuditTerms(
-                alone == null ? cluster.limits() : EpochRecords.ANY_SIZE,
-                alone == null ? cluster.genesis() : cluster.roster().membership(alone.genesisEpoch()),
-                Protocols.named(cluster.protocol()).proofs(),
-                new Ed25519Verifier(),
-                new LogAudit.Epochs(
-                        cluster.history(), groups, EpochSettings.of(first), protocol -> Protocols.named(protocol)
-                                .proofs()));
-        Verification found;
-        try {
-            found = OfflineVerify.verify(home.resolve(NodeFile.DATA), terms, groups);
+try {
+return show(new DirectoryAudit(home, keys));
         } catch (StorageException e) {
             if (e.code() != ErrorCode.STORAGE_FAILED) {
                 throw e;
@@ -128,72 +89,17 @@ public final class VerifyCommand extends ResultCommand {
             throw new CommandFailed(e.code(), String.valueOf(e.getMessage()), "")
                     .next("The data was not checked, and may be sound. Remove this cause, and verify it again.");
         }
-        List<Mismatch> all = new ArrayList<>(found.mismatches());
-        all.addAll(besideTheLogs(cluster));
-        return show(new Verification(found.sealed(), found.groups(), all, found.note()), logs(found, cluster));
-    }
-
-    /** Where the log of each group ends, by the group's name. A group that the files do not name has its number. */
-    private Map<String, Map<String, Object>> logs(Verification found, ClusterFile first) {
-        Configuration newest = EpochsFile.newest(List.of(home.resolve(NodeFile.DATA), home), first)
-                .configuration();
-        Map<Integer, String> names = new HashMap<>();
-        (newest == null ? first : first.at(newest)).groups().forEach(group -> names.put(group.id(), group.name()));
-        Map<String, Map<String, Object>> logs = new LinkedHashMap<>();
-        for (LogAudit.Report log : found.groups()) {
-            Map<String, Object> end =
-                    Json.object("epoch", log.epoch(), "lastTerm", log.tail().term());
-            end.putAll(extent(log));
-            logs.put(names.getOrDefault(log.group(), "#" + Integer.toUnsignedString(log.group())), end);
-        }
-        return logs;
-    }
-
-    private static Map<String, Object> extent(LogAudit.Report log) {
-        return Json.object(
-                "firstIndex",
-                log.firstIndex(),
-                "lastIndex",
-                log.tail().index(),
-                "lastHash",
-                log.tail().hash().bytes().toHex());
-    }
-
-    /** The files of a cluster that has changed. No seal covers them. */
-    private List<Mismatch> besideTheLogs(ClusterFile cluster) throws IOException {
-        List<Mismatch> found = new ArrayList<>();
-        Path data = home.resolve(NodeFile.DATA);
-        if (Files.exists(data.resolve("epoch-0")) && DurableFiles.read(data.resolve("epoch-0")) == null) {
-            found.add(new Mismatch("epoch-0", 0, "", "checksum mismatch"));
-        }
-        for (Path directory : List.of(data, home)) {
-            Path file = directory.resolve(EpochsFile.NAME);
-            String name = data.relativize(file).toString();
-            if (Files.exists(file) && !Files.isReadable(file)) {
-                throw new AccessDeniedException(file.toString());
-            }
-            try {
-                byte[] proved =
-                        EpochsFile.text(EpochsFile.read(directory, cluster)).getBytes(StandardCharsets.US_ASCII);
-                // An operator may have copied the one outside of data with other line ends.
-                int offset = directory.equals(data) && Files.exists(file)
-                        ? Arrays.mismatch(proved, Files.readAllBytes(file))
-                        : -1;
-                if (offset >= 0) {
-                    found.add(new Mismatch(name, offset, "", "it is not what its certificates prove"));
-                }
-            } catch (ConfigRefused e) {
-                found.add(new Mismatch(name, 0, "", String.valueOf(e.getMessage())));
-            }
-        }
-        return found;
     }
 
     private int backup(InputFile file) throws IOException {
-        Backup whole = new BackupSnapshots(BackupFile.open(file)).verify();
-        output.facts(
-                "ok",
-                Json.object("ok", true, "bytes", whole.bytes(), "epoch", whole.epoch(), "groups", whole.indexes()));
+        BackupFile backup = BackupFile.open(file);
+        Backup whole = new BackupSnapshots(backup).verify();
+        Unproved unproved = BackupAudit.of(backup, keys == null ? null : AuditorKeys.read(keys));
+        Map<String, Object> result = Json.object("ok", true, "bytes", whole.bytes(), "epoch", whole.epoch(), "groups", whole.indexes());
+        result.put("cluster", backup.head().history().cluster().toHex());
+        result.put("protocol", backup.head().history().roster().protocol());
+        result.putAll(unproved.facts(output.json()));
+        output.facts("ok", result);
         return 0;
     }
 
@@ -201,6 +107,9 @@ public final class VerifyCommand extends ResultCommand {
         Map<String, Object> result =
                 Json.object("ok", true, "bytes", dump.input().whole().size(), "service", dump.service());
         dump.verify().ifPresent(misfit -> result.put("toRestore", misfit));
+        Unproved unproved = new Unproved();
+        unproved.add(Unproved.Part.STATES, dump.service());
+        result.putAll(unproved.facts(output.json()));
         output.facts("ok", result);
         return 0;
     }
@@ -218,7 +127,7 @@ public final class VerifyCommand extends ResultCommand {
                             "a file of `backup`, --receipt or `evidence export`, not compressed;"
                                     + " or a node's directory");
         }
-        List<Map<String, Object>> found = ProofFile.check(file, ProofFile.keys(keys));
+        List<Map<String, Object>> found = ProofFile.check(file, ProofFile.keys(keys), output.json());
         for (Map<String, Object> proof : found) {
             Map<String, Object> shown = new LinkedHashMap<>(proof);
             if (!output.json()) {
@@ -237,11 +146,16 @@ public final class VerifyCommand extends ResultCommand {
         return 0;
     }
 
-    private int show(Verification found, Map<String, Map<String, Object>> logs) {
-        Map<String, Object> result = Json.object("ok", found.ok());
+    private int show(DirectoryAudit audit) {
+Verification found = audit.found;
+Map<String, Map<String, Object>> logs = audit.logs;
+Map<String, Object> result = Json.object("ok", audit.mismatches.isEmpty());
+if (!audit.mismatches.isEmpty()) {
+logs.values().forEach(log -> log.remove("provedFrom"));
+}
         // Scripts read the first group at the top level. A person would take it for the whole node.
         if (output.json() || logs.size() == 1) {
-            found.groups().stream().findFirst().ifPresent(log -> result.putAll(extent(log)));
+            found.groups().stream().findFirst().ifPresent(log -> result.putAll(DirectoryAudit.extent(log)));
         }
         if (output.json()) {
             result.put("groups", logs);
@@ -252,11 +166,13 @@ public final class VerifyCommand extends ResultCommand {
         if (!found.note().isEmpty()) {
             result.put("uncovered", found.note());
         }
-        if (found.ok()) {
+        if (audit.mismatches.isEmpty()) {
+result.putAll(audit.owner());
+result.putAll(audit.unproved.facts(output.json()));
             output.facts("ok", result);
             return 0;
         }
-        Mismatch first = found.mismatches().get(0);
+        Mismatch first = audit.mismatches.get(0);
         result.putAll(Json.object(
                 "file", first.file(), "offset", first.offset(), "record", first.record(), "message", first.message()));
         output.facts("DAMAGED", result);
@@ -265,6 +181,8 @@ public final class VerifyCommand extends ResultCommand {
                         ErrorCode.VERIFICATION_FAILED,
                         first.file() + " offset " + first.offset() + record + ": " + first.message(),
                         "the bytes that were written")
-                .next(Advice.FETCH_AGAIN);
+                .next(audit.mismatches.stream().allMatch(each -> each.file().startsWith("history/"))
+ ? "Only the history is damaged, and the member runs without it. Move that file out of data/history," + " and read its commands at another member."
+ : (keys == null ? "" : "Check that --keys and the epochs beside it are those of this cluster. ") + Advice.FETCH_AGAIN);
     }
 }

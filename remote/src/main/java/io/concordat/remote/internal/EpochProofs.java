@@ -6,6 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
+import io.concordat.change.internal.KnownEpochs;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.crypto.Verifier;
@@ -80,10 +81,9 @@ public record EpochProofs(
      */
     public EpochProofs provedBy(Bytes certificates) throws MalformedException {
         EpochHistory carried = first.history().extend(ByteReader.all(certificates, EpochUpdate::decode), verifier);
-        for (long epoch = 1; epoch <= Math.min(carried.epoch(), history.epoch()); epoch++) {
-            if (!carried.into(epoch).handover().equals(history.into(epoch).handover())) {
-                throw new MalformedException("its epoch " + epoch + " is not the one in the file epochs");
-            }
+        String contradiction = new KnownEpochs(history).contradiction(carried);
+        if (contradiction != null) {
+            throw new MalformedException(contradiction);
         }
         return new EpochProofs(first, carried, protocols, verifier);
     }

@@ -59,10 +59,6 @@ final class EpochAudit {
             }
         }
         LogTail boundary = start.boundary();
-        boolean atSnapshot = boundary.index() == start.snapshot().index();
-        if (atSnapshot && !boundary.hash().equals(start.snapshot().id().hash())) {
-            return "the log does not continue its snapshot";
-        }
         return boundary.index() == first.index() && !boundary.hash().equals(first.hash())
                 ? "it is not the first entry of epoch " + history.epoch()
                 : null;

@@ -3,10 +3,13 @@ package io.concordat.engine.internal.log;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.Handover;
+import io.concordat.change.internal.KnownEpochs;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
@@ -29,7 +32,9 @@ import io.concordat.protocol.ProofRules.ProofContext;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -47,6 +52,9 @@ public final class LogAudit {
      * @param epoch the one that the log is in. Terms begin again in each epoch
      * @param start where a compacted log begins, null for one that holds its first entry
      * @param boots how often the group was opened here
+     * @param history its certified epochs; null if the log has not begun, or was checked without {@link Epochs}
+     * @param provedFrom the index of a proved state that the proved entries continue: that of the marked snapshot, or
+     *     0 for the empty state. Null if there is none
      */
     public record Report(
             int group,
@@ -55,7 +63,11 @@ public final class LogAudit {
             LogTail tail,
             Recovery recovery,
             @Nullable LogStart start,
-            long boots) {}
+            long boots, @Nullable EpochHistory history, @Nullable Long provedFrom) {
+        private static Report ofNoLog(int group, Recovery recovery, long boots) {
+            return new Report(group, 0, 0, LogTail.EMPTY, recovery, null, boots, null, null);
+        }
+    }
 
     /**
      * Walks the whole log: checksums, keys, chain, payload digests, the watermark against it, and, where the protocol
@@ -67,14 +79,15 @@ public final class LogAudit {
             throws StorageException {
         WatermarkSlots slots = WatermarkSlots.open(disk, new Owner(cluster, group, node));
         Epochs epochs = terms.epochs();
+        EpochHistory history = null;
         if (epochs != null) {
-            EpochHistory deciding = deciding(disk, terms, epochs);
+ EpochHistory deciding = deciding(disk, terms, epochs);
             Configuration present = deciding.configuration();
             GroupDefinition defined =
                     present == null ? null : present.group(group).orElse(null);
             if (defined == null && !epochs.firstGroups().contains(group) && holdsNoEntry(disk, group)) {
                 // The node has stopped while group 0 entered the epoch that adds this group.
-                return new Report(group, 0, 0, LogTail.EMPTY, new Recovery.Intact(), null, 0);
+                return Report.ofNoLog(group, new Recovery.Intact(), 0);
             }
             EpochHistory origin = deciding.forGroup(group, defined == null ? 0 : defined.since());
             StoredLog log = StoredLog.open(disk, node, origin, terms.verifier());
@@ -82,7 +95,9 @@ public final class LogAudit {
             if (log == null) {
                 return unbegun(group, slots);
             }
-            if (log.history().epoch() > 0) {
+            history = log.history();
+            mustFit(log, new KnownEpochs(epochs.known()).extendedBy(deciding));
+            if (history.epoch() > 0) {
                 return inLaterEpoch(log, slots, new EpochAudit(log.history(), terms, epochs.protocols()));
             }
         }
@@ -90,12 +105,13 @@ public final class LogAudit {
         Membership genesis = start == null ? LogContents.genesis(disk, group, terms.limits()) : start.membership();
         if (genesis == null) {
             Recovery loss = new Recovery.StateLoss("the log has no beginning");
-            return new Report(
-                    group, 0, 0, LogTail.EMPTY, loss, null, slots.starts().boot());
+            return Report.ofNoLog(group, loss, slots.starts().boot());
         }
         mustBeKnown(terms.members(), genesis, group);
-        long epoch = start == null ? genesis.epoch() : start.genesisEpoch();
-        GroupContext context = new GroupContext(cluster, group, epoch);
+        if (start != null && start.genesisEpoch() != genesis.epoch()) {
+            throw refuted(group, RecordKind.SNAPSHOT_MARK, 0, "no certificate leads to its epoch " + start.genesisEpoch());
+        }
+        GroupContext context = new GroupContext(cluster, group, genesis.epoch());
         LogSetup setup = new LogSetup(disk, context, genesis, node, terms.limits());
         ProofContext members = new ProofContext(context, genesis, terms.verifier(), terms.limits());
         ProofAudit proofs =
@@ -108,7 +124,7 @@ public final class LogAudit {
                 proofs.snapshot(start.snapshot().id());
             }
         }
-        return walk(setup, 0, slots, proofs, entry -> true);
+        return walk(setup, history, slots, proofs, entry -> true);
     }
 
     /** The configuration that the log of group 0 is in; null in epoch 0. */
@@ -118,7 +134,35 @@ public final class LogAudit {
     }
 
     private static EpochHistory deciding(Disk disk, AuditTerms terms, Epochs epochs) throws StorageException {
-        return Objects.requireNonNull(EpochRecords.load(disk, epochs.origin(), terms.verifier()));
+        EpochHistory found = Objects.requireNonNull(EpochRecords.load(disk, epochs.known().upTo(0), terms.verifier()));
+        mustHold(0, RecordKind.EXECUTION_RULES, 2 * found.epoch(), new KnownEpochs(epochs.known()).contradiction(found));
+        return found;
+    }
+
+    /** Ties the epochs of a log, and the configurations by which it is executed, to the known ones. */
+    private static void mustFit(StoredLog log, KnownEpochs known) throws StorageException {
+        EpochHistory history = log.history();
+        int group = history.group();
+        mustHold(group, RecordKind.EXECUTION_RULES, 2 * history.epoch(), known.contradiction(history));
+        Map<Long, Hash> certified = new HashMap<>();
+        history.certificates().forEach(each -> certified.put(each.handover().nextEpoch(), each.handover().configuration()));
+        each(log.setup().disk().store(), group, RecordKind.EXECUTION_RULES, put -> {
+            long index = put.key().index();
+            Configuration stored = index % 2 == 0 ? null : log.configuration(index / 2);
+            if (stored != null && !stored.digest().equals(certified.get(index / 2))) {
+                throw refuted(group, RecordKind.EXECUTION_RULES, index, "it is not the certified configuration of epoch " + index / 2);
+            }
+        });
+        Handover end = known.endOf(group, history.epoch());
+        // Under Raft, an honest member that has missed the end may hold an uncommitted entry in its place.
+        if (end != null && history.roster().byzantine()) {
+            LogStart start = log.start();
+            SnapshotId marked = start == null ? null : start.snapshot().id();
+            Hash last = marked != null && marked.index() >= end.index() ? marked.hash() : log.hash(end.index());
+            if (!last.equals(Hash.ZERO) && !last.equals(end.hash())) {
+                throw refuted(group, RecordKind.BATCH, end.index(), "by the file epochs, another entry has ended epoch " + history.epoch() + " here");
+            }
+        }
     }
 
     private static boolean holdsNoEntry(Disk disk, int group) throws StorageException {
@@ -132,8 +176,7 @@ public final class LogAudit {
         Recovery recovery = found == null || found.stateLost()
                 ? new Recovery.StateLoss("the log of the group is missing")
                 : new Recovery.Intact();
-        return new Report(
-                group, 0, 0, LogTail.EMPTY, recovery, null, slots.starts().boot());
+        return Report.ofNoLog(group, recovery, slots.starts().boot());
     }
 
     private static Report inLaterEpoch(StoredLog log, WatermarkSlots slots, EpochAudit epochs) throws StorageException {
@@ -166,14 +209,14 @@ public final class LogAudit {
                 proofs.snapshot(start.snapshot().id());
             }
         }
-        Report report = walk(setup, history.epoch(), slots, proofs, entry -> {
+        // Only the chain to the first entry proves the entries before it, even if a later snapshot is signed.
+        if ((start == null || start.boundary().index() < epochs.firstIndex()) && log.hash(epochs.firstIndex()).equals(Hash.ZERO)) {
+            throw refuted(group, RecordKind.BATCH, epochs.firstIndex(), "the first entry of the epoch is missing");
+        }
+        return walk(setup, history, slots, proofs, entry -> {
             mustHold(group, RecordKind.BATCH, entry.index(), epochs.entry(entry));
             return entry.index() > epochs.firstIndex();
         });
-        if (report.tail().index() < epochs.firstIndex()) {
-            throw refuted(group, RecordKind.BATCH, epochs.firstIndex(), "the first entry of the epoch is missing");
-        }
-        return report;
     }
 
     private interface EntryCheck {
@@ -182,7 +225,7 @@ public final class LogAudit {
     }
 
     private static Report walk(
-            LogSetup setup, long epoch, WatermarkSlots slots, @Nullable ProofAudit proofs, EntryCheck check)
+            LogSetup setup, @Nullable EpochHistory history, WatermarkSlots slots, @Nullable ProofAudit proofs, EntryCheck check)
             throws StorageException {
         int group = setup.context().group();
         KeyValueStore store = setup.disk().store();
@@ -193,9 +236,6 @@ public final class LogAudit {
                 setup,
                 watermark == null ? 0 : watermark.tail().index(),
                 entry -> {
-                    if (!entry.batch().intact()) {
-                        throw refuted(group, RecordKind.BATCH, entry.index(), "a payload differs from its digest");
-                    }
                     if (check.see(entry) && proofs != null) {
                         proofs.see(entry);
                     }
@@ -205,8 +245,23 @@ public final class LogAudit {
             proofs.end(contents.tail);
         }
         Recovery recovery = RecoveryDecision.judge(watermark, slots.copiedWhileRunning(), contents.tail, contents.seen);
-        return new Report(
-                group, epoch, contents.firstIndex(), contents.tail, recovery, LogContents.mark(store, group), boots);
+        LogStart start = LogContents.mark(store, group);
+        if (start != null && start.boundary().index() == start.snapshot().index() && !start.boundary().hash().equals(start.snapshot().id().hash())) {
+            throw refuted(group, RecordKind.SNAPSHOT_MARK, 0, "the log does not continue its snapshot");
+        }
+        return new Report(group, history == null ? 0 : history.epoch(), contents.firstIndex(), contents.tail, recovery, start, boots, history, proofs == null ? null : provedFrom(setup, start, proofs));
+    }
+
+    private static @Nullable Long provedFrom(LogSetup setup, @Nullable LogStart start, ProofAudit proofs) throws StorageException {
+        if (start != null && proofs.examination.snapshot(start.snapshot().id()) == null) {
+            return start.snapshot().index();
+        }
+        if (start != null && start.boundary().index() > 0) {
+            return null;
+        }
+        // In data format 1 the first entry lists clients, so it does not follow from the members' keys.
+        Membership first = LogContents.genesis(setup.disk(), setup.context().group(), setup.limits());
+        return first != null && first.clientKeys().isEmpty() ? Long.valueOf(0) : null;
     }
 
     private static @Nullable ProofAudit proofs(
@@ -268,13 +323,13 @@ public final class LogAudit {
     /**
      * What the certificates of later epochs must continue.
      *
-     * @param origin group 0 in epoch 0, from outside the log
+     * @param known the epochs of group 0 that are known from outside the log
      * @param firstGroups those of epoch 0
      * @param first the {@link EpochSettings} of epoch 0
      * @param protocols their proofs, by name
      */
     public record Epochs(
-            EpochHistory origin, List<Integer> firstGroups, Settings first, Function<String, ProofRules> protocols) {}
+            EpochHistory known, List<Integer> firstGroups, Settings first, Function<String, ProofRules> protocols) {}
 
     /**
      * Verifies certificates and other signed records. Signatures take most of the time, so entries are collected, and

@@ -79,6 +79,10 @@ public final class LogContents {
         Bytes from = RecordFormat.key(group, RecordKind.BATCH, contents.firstIndex());
         scan(scan, from, RecordFormat.endOf(group, RecordKind.BATCH), (key, value) -> {
             LogEntry entry = walk.next(key, value);
+            // The chain covers only the headers of the bundles.
+            if (!entry.batch().intact()) {
+                throw damaged(group, RecordKind.BATCH, entry.index(), new MalformedException("a payload differs from its digest"));
+            }
             inspection.see(entry);
             contents.add(entry);
             return true;

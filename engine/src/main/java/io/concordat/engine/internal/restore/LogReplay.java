@@ -232,6 +232,7 @@ public final class LogReplay {
             return frozen.guardedBy(new MachineCalls(group.name()));
         }
         return new FrozenGroup(frozen.index(), frozen.effectiveNanos(), frozen.view(), out -> {
+            checkpoints.requireContent(frozen.index(), store);
             try (InputStream in = checkpoints.read(frozen.index(), store)) {
                 in.transferTo(out);
             }
@@ -246,6 +247,9 @@ public final class LogReplay {
     public void execute(LogEntry entry, Consumer<BundleResult> results) throws StorageException {
         if (entry.index() <= machine.appliedIndex()) {
             return;
+        }
+        if (!entry.batch().intact()) {
+            throw failed(Advice.with("a command of entry " + entry.index() + " differs from its digest", "Use the files of another member."));
         }
         if (history.epochAt(entry.index()) > epoch) {
             if (machine.end() == null) {

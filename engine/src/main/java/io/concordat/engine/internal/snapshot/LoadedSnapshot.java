@@ -127,7 +127,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
      * Checks all files that {@link #load} checks, and what the manifest says beside the state against the state, whose
      * root proves it. Holds little of it at a time: the replica still has the state that this one replaces.
      */
-    static void verify(SnapshotStore store, Manifest manifest) throws IOException {
+    public static void verify(SnapshotStore store, Manifest manifest) throws IOException {
         MerkleState facts = new MerkleState();
         verifyContent(store, manifest, GroupMachine.copyingFacts(facts));
         String wrong =

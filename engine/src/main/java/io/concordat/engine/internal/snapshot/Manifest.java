@@ -88,7 +88,7 @@ public record Manifest(
     }
 
     /** Zero-padded, so that names sort by index. */
-    String file() {
+    public String file() {
         return file(index, Hash.of(encode()));
     }
 

@@ -6,6 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.StoreKeeper;
 import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.engine.internal.store.StoreEntries;
 import io.concordat.error.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -330,6 +331,32 @@ public final class StoreCheckpoints implements StoreKeeper {
         for (String name :
                 names.stream().sorted(Comparator.comparing(origin::equals)).toList()) {
             run("delete", () -> used.delete(name));
+        }
+    }
+
+    /**
+     * Throws unless the content of a checkpoint gives {@code state}. A store maintains its summary from its writes,
+     * so the summary alone does not reveal a change of its files.
+     */
+    public void requireContent(long index, Summary state) throws IOException {
+        try (InputStream content = read(index, state)) {
+            if (StoreEntries.match(content, state)) {
+                return;
+            }
+        }
+        // The content may have a format that only the store can read, and it does so only while it receives a copy.
+        String copy = name(index, state) + "-0";
+        remove(copy);
+        try (InputStream content = read(index, state)) {
+            Summary found = call("receive", () -> store().receive(copy, content));
+            if (!state.equals(found)) {
+                throw StorageException.failed(
+                        "the durable store of " + describe(origin) + " was altered or is damaged: its content gives "
+                                + found + ", and the log gives " + state + ". Recover another member, or restore a backup",
+                        null);
+            }
+        } finally {
+            remove(copy);
         }
     }
 
