@@ -362,7 +362,7 @@ LogStart start = log.start();
 
     /**
      * The marked snapshot, if a quorum has signed it. An honest member may lack it, because it discards a damaged
-     * snapshot, and may have a differing one beside it after a repair. But it never has another one in its place.
+     * snapshot, and may have a differing one beside it after a repair. But it never has another state in its place.
      */
     private @Nullable Manifest signedSnapshot(SnapshotStore store, LogAudit.Report log) {
         LogStart start = log.start();
@@ -371,12 +371,11 @@ LogStart start = log.start();
         }
         SnapshotMark marked = start.snapshot();
         List<Manifest> atMark = store.manifests().stream().filter(each -> each.index() == marked.index()).toList();
-        Manifest signed = atMark.stream().filter(each -> each.mark().equals(marked)).findFirst().orElse(null);
-        if (signed == null && !atMark.isEmpty()) {
+if (!atMark.isEmpty() && atMark.stream().noneMatch(each -> each.root().equals(marked.id().root()))) {
             String group = Integer.toUnsignedString(log.group());
             mismatches.add(new Mismatch("snapshots/" + group + "/" + atMark.get(0).file(), 0, "group " + group + " snapshot " + marked.index(), "it is not the signed snapshot that the log names"));
         }
-        return signed;
+        return atMark.stream().filter(each -> each.mark().equals(marked)).findFirst().orElse(null);
     }
 
     private static Hash hash(Disk disk, int group, long index) throws StorageException {

@@ -32,7 +32,7 @@ record AuditorKeys(ClusterFile first, KnownEpochs epochs) {
     private boolean sameRules(ClusterFile other, List<EnrolledClient> clients) {
         var ours = first.settings().values();
         var theirs = other.settings().values();
-        return first.id().equals(other.id())
+        return epochs.contradiction(other.history()) == null
                 && first.revision() == other.revision()
                 && first.groups().equals(other.groups())
                 && Set.copyOf(first.enrolled()).equals(Set.copyOf(clients))
