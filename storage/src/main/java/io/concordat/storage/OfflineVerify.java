@@ -103,7 +103,7 @@ public final class OfflineVerify {
             checkRocksFiles();
         }
         try {
- walk(sealed);
+            walk(sealed);
         } catch (StorageException e) {
             if (broken == null && mismatches.isEmpty() && blamesTheReader(e)) {
                 throw e;
@@ -211,7 +211,12 @@ public final class OfflineVerify {
         node = identity.node();
         LogAudit.Epochs epochs = terms.epochs();
         if (epochs != null && node != 0 && !epochs.known().cluster().equals(identity.cluster())) {
-            mismatches.add(new Mismatch("IDENTITY", -1, "", "it belongs to cluster " + identity.cluster().toHex() + ", and the keys to " + epochs.known().cluster().toHex()));
+            mismatches.add(new Mismatch(
+                    "IDENTITY",
+                    -1,
+                    "",
+                    "it belongs to cluster " + identity.cluster().toHex() + ", and the keys to "
+                            + epochs.known().cluster().toHex()));
             return;
         }
         if (!identity.fresh() || LogStore.holdsLog(directory)) {
@@ -219,7 +224,8 @@ public final class OfflineVerify {
         }
         checkNotes();
         for (HistoryAudit.Damage damage : HistoryAudit.of(directory, identity.cluster())) {
-            Mismatch found = new Mismatch(Volume.name(directory, damage.file()), damage.offset(), damage.record(), damage.what());
+            Mismatch found = new Mismatch(
+                    Volume.name(directory, damage.file()), damage.offset(), damage.record(), damage.what());
             if (damage.cutShort() && !sealed) {
                 tornAt(found);
             } else {
@@ -320,17 +326,27 @@ public final class OfflineVerify {
      * log that has lost its first entries needs one of the snapshots.
      */
     private void checkSnapshots(Disk disk, LogAudit.Report log) throws IOException {
-int group = log.group();
-LogStart start = log.start();
+        int group = log.group();
+        LogStart start = log.start();
         String number = Integer.toUnsignedString(group);
         SnapshotStore store = SnapshotStore.open(disk.snapshots(group));
         List<DamagedSnapshotException> damaged = new ArrayList<>(store.damaged());
         boolean continued = start == null || start.boundary().index() == 0;
         Manifest signed = signedSnapshot(store, log);
-        List<Manifest> stored = Stream.concat(store.manifests().stream(), Stream.ofNullable(store.saved())).distinct().toList();
-        states.put(group, new States(signed == null ? null : "snapshots/" + number + "/" + signed.file(), stored.stream().anyMatch(each -> each.store() != null)));
+        List<Manifest> stored = Stream.concat(store.manifests().stream(), Stream.ofNullable(store.saved()))
+                .distinct()
+                .toList();
+        states.put(
+                group,
+                new States(
+                        signed == null ? null : "snapshots/" + number + "/" + signed.file(),
+                        stored.stream().anyMatch(each -> each.store() != null)));
         if (store.unreadableSaved() != null) {
-            mismatches.add(new Mismatch("snapshots/" + number + "/" + store.unreadableSaved(), 0, "group " + number + " saved state", "its manifest is damaged"));
+            mismatches.add(new Mismatch(
+                    "snapshots/" + number + "/" + store.unreadableSaved(),
+                    0,
+                    "group " + number + " saved state",
+                    "its manifest is damaged"));
         }
         for (Manifest manifest : stored) {
             try {
@@ -340,7 +356,8 @@ LogStart start = log.start();
                 } else {
                     LoadedSnapshot.verifyContent(store, manifest);
                 }
-                continued |= start != null && store.manifests().contains(manifest)
+                continued |= start != null
+                        && store.manifests().contains(manifest)
                         && SnapshotStart.leadsOn(
                                 start.boundary(), start.snapshot(), manifest, index -> hash(disk, group, index));
             } catch (DamagedSnapshotException e) {
@@ -370,12 +387,23 @@ LogStart start = log.start();
             return null;
         }
         SnapshotMark marked = start.snapshot();
-        List<Manifest> atMark = store.manifests().stream().filter(each -> each.index() == marked.index()).toList();
-if (!atMark.isEmpty() && atMark.stream().noneMatch(each -> each.root().equals(marked.id().root()))) {
+        List<Manifest> atMark = store.manifests().stream()
+                .filter(each -> each.index() == marked.index())
+                .toList();
+        if (!atMark.isEmpty()
+                && atMark.stream()
+                        .noneMatch(each -> each.root().equals(marked.id().root()))) {
             String group = Integer.toUnsignedString(log.group());
-            mismatches.add(new Mismatch("snapshots/" + group + "/" + atMark.get(0).file(), 0, "group " + group + " snapshot " + marked.index(), "it is not the signed snapshot that the log names"));
+            mismatches.add(new Mismatch(
+                    "snapshots/" + group + "/" + atMark.get(0).file(),
+                    0,
+                    "group " + group + " snapshot " + marked.index(),
+                    "it is not the signed snapshot that the log names"));
         }
-        return atMark.stream().filter(each -> each.mark().equals(marked)).findFirst().orElse(null);
+        return atMark.stream()
+                .filter(each -> each.mark().equals(marked))
+                .findFirst()
+                .orElse(null);
     }
 
     private static Hash hash(Disk disk, int group, long index) throws StorageException {
@@ -429,9 +457,15 @@ if (!atMark.isEmpty() && atMark.stream().noneMatch(each -> each.root().equals(ma
      * @param node the number in the file IDENTITY; 0 if there is none
      * @param states by the numbers of the {@code groups}
      */
-    public record Verification(boolean sealed, List<LogAudit.Report> groups, List<Mismatch> mismatches, String note, int node, Map<Integer, States> states) {
-public Verification {
-states = Map.copyOf(states);
+    public record Verification(
+            boolean sealed,
+            List<LogAudit.Report> groups,
+            List<Mismatch> mismatches,
+            String note,
+            int node,
+            Map<Integer, States> states) {
+        public Verification {
+            states = Map.copyOf(states);
             groups = List.copyOf(groups);
             mismatches = List.copyOf(mismatches);
         }

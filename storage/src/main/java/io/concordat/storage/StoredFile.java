@@ -37,6 +37,8 @@ public enum StoredFile {
 
     /** {@code name} is relative to the data directory, and may be the temporary name of an unfinished file. */
     public static Optional<StoredFile> named(String name) {
-        return Arrays.stream(values()).filter(kind -> kind.names.matcher(name).matches()).findFirst();
+        return Arrays.stream(values())
+                .filter(kind -> kind.names.matcher(name).matches())
+                .findFirst();
     }
 }

@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 record AuditorKeys(ClusterFile first, KnownEpochs epochs) {
     static AuditorKeys read(Path file) {
         ClusterFile first = ClusterFile.read(file);
-        return new AuditorKeys(first, new KnownEpochs(EpochsFile.readAsClient(file.toAbsolutePath().resolveSibling(""), first)));
+        return new AuditorKeys(
+                first,
+                new KnownEpochs(EpochsFile.readAsClient(file.toAbsolutePath().resolveSibling(""), first)));
     }
 
     /** Whether another copy of epoch 0 would execute and name commands alike. No quorum signs that epoch. */
@@ -26,7 +28,8 @@ record AuditorKeys(ClusterFile first, KnownEpochs epochs) {
     boolean sameRules(Configuration other) {
         return sameRules(first.at(other), other.clients())
                 && other.types().isEmpty()
-                && other.clients().stream().allMatch(client -> other.rights(client.key()).isEmpty());
+                && other.clients().stream()
+                        .allMatch(client -> other.rights(client.key()).isEmpty());
     }
 
     private boolean sameRules(ClusterFile other, List<EnrolledClient> clients) {

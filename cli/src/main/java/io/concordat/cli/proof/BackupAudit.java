@@ -49,8 +49,12 @@ final class BackupAudit {
 
     private static void mustHold(BackupFile backup, @Nullable String error) {
         if (error != null) {
-            throw new CommandFailed(ErrorCode.VERIFICATION_FAILED, backup.name() + ": " + error, "a backup of the cluster that cluster.toml and epochs describe")
-                    .next("A restore or a recovery creates another cluster, so check an older backup with the old files.");
+            throw new CommandFailed(
+                            ErrorCode.VERIFICATION_FAILED,
+                            backup.name() + ": " + error,
+                            "a backup of the cluster that cluster.toml and epochs describe")
+                    .next(
+                            "A restore or a recovery creates another cluster, so check an older backup with the old files.");
         }
     }
 }

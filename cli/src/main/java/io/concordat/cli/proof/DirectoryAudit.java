@@ -82,7 +82,10 @@ final class DirectoryAudit {
         if (!logs.isEmpty() && NodeDirectory.lastOf(found.node(), known.history()) == null) {
             mismatches.add(new Mismatch("IDENTITY", -1, "", "node " + found.node() + " is a member in no known epoch"));
         }
-        if (keyFile == null || keyFile.toAbsolutePath().normalize().startsWith(home.toAbsolutePath().normalize())) {
+        if (keyFile == null
+                || keyFile.toAbsolutePath()
+                        .normalize()
+                        .startsWith(home.toAbsolutePath().normalize())) {
             unproved.add(Part.KEYS, "members and epochs");
         } else {
             unproved.addIfLater(keys.epochs(), known.history().epoch());
@@ -93,7 +96,8 @@ final class DirectoryAudit {
     }
 
     private static AuditorKeys ownKeys(Path home, @Nullable LocalCluster alone) {
-        ClusterFile own = alone == null ? ClusterFile.read(home.resolve(ClusterFile.NAME)) : alone.file("raft", Settings.NONE);
+        ClusterFile own =
+                alone == null ? ClusterFile.read(home.resolve(ClusterFile.NAME)) : alone.file("raft", Settings.NONE);
         return new AuditorKeys(own, new KnownEpochs(own.history()));
     }
 
@@ -111,7 +115,9 @@ final class DirectoryAudit {
                 alone == null ? cluster.genesis() : cluster.roster().membership(alone.genesisEpoch()),
                 Protocols.named(cluster.protocol()).proofs(),
                 new Ed25519Verifier(),
-                new LogAudit.Epochs(known.history(), firstGroups(), EpochSettings.of(first), protocol -> Protocols.named(protocol).proofs()));
+                new LogAudit.Epochs(
+                        known.history(), firstGroups(), EpochSettings.of(first), protocol -> Protocols.named(protocol)
+                                .proofs()));
     }
 
     private void checkEpochsFile(Path directory) throws IOException {
@@ -201,11 +207,16 @@ final class DirectoryAudit {
 
     /** The epochs that the log of group 0 has entered. */
     private EpochHistory entered() {
-        return found.groups().stream().filter(log -> log.group() == 0).findFirst().map(LogAudit.Report::history).orElseGet(keys.first()::history);
+        return found.groups().stream()
+                .filter(log -> log.group() == 0)
+                .findFirst()
+                .map(LogAudit.Report::history)
+                .orElseGet(keys.first()::history);
     }
 
     private void describe(String name, LogAudit.Report log) {
-        Map<String, Object> facts = Json.object("epoch", log.epoch(), "lastTerm", log.tail().term());
+        Map<String, Object> facts =
+                Json.object("epoch", log.epoch(), "lastTerm", log.tail().term());
         facts.putAll(extent(log));
         logs.put(name, facts);
         EpochHistory history = log.history();
@@ -235,12 +246,21 @@ final class DirectoryAudit {
     }
 
     static Map<String, Object> extent(LogAudit.Report log) {
-        return Json.object("firstIndex", log.firstIndex(), "lastIndex", log.tail().index(), "lastHash", log.tail().hash().bytes().toHex());
+        return Json.object(
+                "firstIndex",
+                log.firstIndex(),
+                "lastIndex",
+                log.tail().index(),
+                "lastHash",
+                log.tail().hash().bytes().toHex());
     }
 
     private void nameDataFiles() throws IOException {
         for (String name : DataFiles.names(data)) {
-            StoredFile.named(name).map(kind -> unprovedIn(kind, name)).orElseGet(() -> Map.of(Part.UNKNOWN_FILES, "data/" + name)).forEach(unproved::add);
+            StoredFile.named(name)
+                    .map(kind -> unprovedIn(kind, name))
+                    .orElseGet(() -> Map.of(Part.UNKNOWN_FILES, "data/" + name))
+                    .forEach(unproved::add);
         }
         for (RecordKind kind : RecordKind.values()) {
             unprovedIn(kind).forEach(unproved::add);
@@ -285,7 +305,8 @@ final class DirectoryAudit {
             } else if (name.equals("member.key") && !groupOfOne) {
                 // Readers may take the groups from this file, in place of cluster.toml.
                 unproved.add(Part.CONFIGURATION, name);
-            } else if (!List.of(NodeFile.DATA, ClusterFile.NAME, EpochsFile.NAME).contains(name)) {
+            } else if (!List.of(NodeFile.DATA, ClusterFile.NAME, EpochsFile.NAME)
+                    .contains(name)) {
                 unproved.add(Part.LOCAL_FILES, name);
             }
         }
@@ -298,7 +319,13 @@ final class DirectoryAudit {
         if (last != null && !last.name().isEmpty()) {
             facts.put("name", last.name());
         }
-        facts.put("role", known.history().roster().member(found.node()).map(member -> member.voter() ? "voter" : "learner").orElse(last == null ? "unknown" : "removed"));
+        facts.put(
+                "role",
+                known.history()
+                        .roster()
+                        .member(found.node())
+                        .map(member -> member.voter() ? "voter" : "learner")
+                        .orElse(last == null ? "unknown" : "removed"));
         facts.put("protocol", entered().roster().protocol());
         return facts;
     }

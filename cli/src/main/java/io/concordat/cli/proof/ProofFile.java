@@ -60,12 +60,12 @@ final class ProofFile {
 
     private final ClusterFile cluster;
     private final EpochProofs known;
-private final KnownEpochs epochs;
-private final boolean json;
+    private final KnownEpochs epochs;
+    private final boolean json;
 
     private ProofFile(EpochProofs known, boolean json) {
-this.json = json;
-this.epochs = new KnownEpochs(known.history());
+        this.json = json;
+        this.epochs = new KnownEpochs(known.history());
         this.cluster = known.first();
         this.known = known;
     }
@@ -160,7 +160,8 @@ this.epochs = new KnownEpochs(known.history());
                     : new NotProof(error.substring(0, colon), error.substring(colon + 2));
         }
         GroupContext at = receipt.context();
-        String outside = epochs.extendedBy(keys.history()).outOfBounds(at.group(), at.epoch(), receipt.batch().index());
+        String outside = epochs.extendedBy(keys.history())
+                .outOfBounds(at.group(), at.epoch(), receipt.batch().index());
         if (outside != null) {
             throw new NotProof("index", outside);
         }
@@ -201,7 +202,7 @@ this.epochs = new KnownEpochs(known.history());
         }
         Map<String, Object> out = Json.object("ok", true, "proves", "equivocation");
         out.putAll(statement(evidence));
-return withOrigin(out, context, keys);
+        return withOrigin(out, context, keys);
     }
 
     /** The keys that reach exactly to the epoch of {@code proof}. */

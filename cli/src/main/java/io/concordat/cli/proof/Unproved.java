@@ -25,7 +25,8 @@ final class Unproved {
         SNAPSHOTS("snapshots", "no signatures are stored for these snapshots"),
         SAVED_STATES("savedStates", "nobody signs the saved state of a stop, but inspect and recover prefer it"),
         HISTORY("history", "it keeps no commit certificates"),
-        DURABLE_STORES("durableStores", "their content is checked only by a recovery, or by the first start after a restore"),
+        DURABLE_STORES(
+                "durableStores", "their content is checked only by a recovery, or by the first start after a restore"),
         RECOVERY("recovery", "recover would finish an interrupted recovery with these files, which were not read"),
         CLIENT_SIGNATURES("clientSignatures", "those in the log are not checked; a receipt proves one"),
         NOTES("notes", "only their writer vouches for them"),
@@ -43,7 +44,8 @@ final class Unproved {
 
     private final Map<Part, Set<String>> parts = new EnumMap<>(Part.class);
 
-    void add(Part part, String item) { parts.computeIfAbsent(part, first -> new LinkedHashSet<>()).add(item);
+    void add(Part part, String item) {
+        parts.computeIfAbsent(part, first -> new LinkedHashSet<>()).add(item);
     }
 
     void addIfLater(KnownEpochs trusted, long epoch) {
@@ -60,7 +62,10 @@ final class Unproved {
                 facts.put(part.key, Json.object("why", part.why, "items", List.copyOf(items)));
             } else {
                 String rest = items.size() > ITEMS_IN_TEXT ? ", and more that -o json lists" : "";
-                facts.put("unproved " + part.key, items.stream().limit(ITEMS_IN_TEXT).collect(Collectors.joining(", ")) + rest + " (" + part.why + ")");
+                facts.put(
+                        "unproved " + part.key,
+                        items.stream().limit(ITEMS_IN_TEXT).collect(Collectors.joining(", ")) + rest + " (" + part.why
+                                + ")");
             }
         });
         return json ? Json.object("unproved", facts) : facts;

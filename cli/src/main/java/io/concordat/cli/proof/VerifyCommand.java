@@ -62,7 +62,7 @@ public final class VerifyCommand extends ResultCommand {
 
     @Override
     public Integer call() throws IOException {
-        
+
         if (Files.notExists(home)) {
             throw CommandFailed.usage(
                     "there is no " + home,
@@ -72,7 +72,10 @@ public final class VerifyCommand extends ResultCommand {
             try (InputFile file = InputFile.open(home)) {
                 file.refuseTerminal();
                 ServiceDump dump = ServiceDump.of(file);
-unused.noteIf(dump != null, "for a snapshot of another system, whose origin is therefore not checked", "--keys");
+                unused.noteIf(
+                        dump != null,
+                        "for a snapshot of another system, whose origin is therefore not checked",
+                        "--keys");
                 if (dump != null) {
                     return dump(dump);
                 }
@@ -80,8 +83,8 @@ unused.noteIf(dump != null, "for a snapshot of another system, whose origin is t
             }
         }
         FileErrors.requireAccess(home.resolve(NodeFile.DATA));
-try {
-return show(new DirectoryAudit(home, keys));
+        try {
+            return show(new DirectoryAudit(home, keys));
         } catch (StorageException e) {
             if (e.code() != ErrorCode.STORAGE_FAILED) {
                 throw e;
@@ -95,7 +98,8 @@ return show(new DirectoryAudit(home, keys));
         BackupFile backup = BackupFile.open(file);
         Backup whole = new BackupSnapshots(backup).verify();
         Unproved unproved = BackupAudit.of(backup, keys == null ? null : AuditorKeys.read(keys));
-        Map<String, Object> result = Json.object("ok", true, "bytes", whole.bytes(), "epoch", whole.epoch(), "groups", whole.indexes());
+        Map<String, Object> result =
+                Json.object("ok", true, "bytes", whole.bytes(), "epoch", whole.epoch(), "groups", whole.indexes());
         result.put("cluster", backup.head().history().cluster().toHex());
         result.put("protocol", backup.head().history().roster().protocol());
         result.putAll(unproved.facts(output.json()));
@@ -147,12 +151,12 @@ return show(new DirectoryAudit(home, keys));
     }
 
     private int show(DirectoryAudit audit) {
-Verification found = audit.found;
-Map<String, Map<String, Object>> logs = audit.logs;
-Map<String, Object> result = Json.object("ok", audit.mismatches.isEmpty());
-if (!audit.mismatches.isEmpty()) {
-logs.values().forEach(log -> log.remove("provedFrom"));
-}
+        Verification found = audit.found;
+        Map<String, Map<String, Object>> logs = audit.logs;
+        Map<String, Object> result = Json.object("ok", audit.mismatches.isEmpty());
+        if (!audit.mismatches.isEmpty()) {
+            logs.values().forEach(log -> log.remove("provedFrom"));
+        }
         // Scripts read the first group at the top level. A person would take it for the whole node.
         if (output.json() || logs.size() == 1) {
             found.groups().stream().findFirst().ifPresent(log -> result.putAll(DirectoryAudit.extent(log)));
@@ -167,8 +171,8 @@ logs.values().forEach(log -> log.remove("provedFrom"));
             result.put("uncovered", found.note());
         }
         if (audit.mismatches.isEmpty()) {
-result.putAll(audit.owner());
-result.putAll(audit.unproved.facts(output.json()));
+            result.putAll(audit.owner());
+            result.putAll(audit.unproved.facts(output.json()));
             output.facts("ok", result);
             return 0;
         }
@@ -181,8 +185,13 @@ result.putAll(audit.unproved.facts(output.json()));
                         ErrorCode.VERIFICATION_FAILED,
                         first.file() + " offset " + first.offset() + record + ": " + first.message(),
                         "the bytes that were written")
-                .next(audit.mismatches.stream().allMatch(each -> each.file().startsWith("history/"))
- ? "Only the history is damaged, and the member runs without it. Move that file out of data/history," + " and read its commands at another member."
- : (keys == null ? "" : "Check that --keys and the epochs beside it are those of this cluster. ") + Advice.FETCH_AGAIN);
+                .next(
+                        audit.mismatches.stream().allMatch(each -> each.file().startsWith("history/"))
+                                ? "Only the history is damaged, and the member runs without it. Move that file out of data/history,"
+                                        + " and read its commands at another member."
+                                : (keys == null
+                                                ? ""
+                                                : "Check that --keys and the epochs beside it are those of this cluster. ")
+                                        + Advice.FETCH_AGAIN);
     }
 }

@@ -1,8 +1,8 @@
 package io.concordat.cli.live;
 
+import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.concordat.cli.Eventually.eventually;
 
 import io.concordat.Concordat;
 import io.concordat.api.Codec;
@@ -63,9 +63,9 @@ public class AuditorTest {
     public static final class Accounts extends TypedStateMachine<String, Long> {
         static final Codec.Pair<String, Long> CODEC = RecordCodec.pair(String.class, Long.class);
         /** Lets the first member that executes the next payment get another result. */
-static final AtomicLong ERROR = new AtomicLong();
+        static final AtomicLong ERROR = new AtomicLong();
 
-private StateMap<Long> balances;
+        private StateMap<Long> balances;
 
         public Accounts() {
             super(CODEC);
@@ -96,7 +96,9 @@ private StateMap<Long> balances;
 
     @BeforeAll
     static void theStagesOfACluster() throws Exception {
-        run("init " + stages + "/new --protocol pbft --nodes 4 --set log.history=1GiB --set pbft.checkpoint-interval=16" + " --base-port " + PortAllocator.freeRun(40)).exits(0);
+        run("init " + stages + "/new --protocol pbft --nodes 4 --set log.history=1GiB --set pbft.checkpoint-interval=16"
+                        + " --base-port " + PortAllocator.freeRun(40))
+                .exits(0);
         for (Path file : Volume.walk(stages)) {
             if (file.endsWith(ClusterFile.NAME)) {
                 Files.writeString(file, Files.readString(file).replaceAll("services = .*", "services = []"));
@@ -113,17 +115,19 @@ private StateMap<Long> balances;
             administer(cluster, "client add --name another --out " + cluster + "/another");
         });
         stage("later", "changed", cluster -> backUpAndPay(cluster, 1));
-        long end = EpochsFile.read(stages.resolve("later"), ClusterFile.read(keys("later"))).boundary(1).index();
+        long end = EpochsFile.read(stages.resolve("later"), ClusterFile.read(keys("later")))
+                .boundary(1)
+                .index();
         stage("beyond", "compact", cluster -> {
             do {
-backUpAndPay(cluster, 0);
-} while (receiptIndex(cluster) <= end);
-backUpAndPay(cluster, 0);
+                backUpAndPay(cluster, 0);
+            } while (receiptIndex(cluster) <= end);
+            backUpAndPay(cluster, 0);
         });
         stage("fork", "whole", cluster -> {
             administer(cluster, "config set protocol raft");
-backUpAndPay(cluster, 0);
-administer(cluster, "member remove 4");
+            backUpAndPay(cluster, 0);
+            administer(cluster, "member remove 4");
         });
     }
 
@@ -137,7 +141,10 @@ administer(cluster, "member remove 4");
             steps.on(cluster);
             awaitEqualMembers(cluster);
         } finally {
-            nodes.stream().map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start())).toList().forEach(CompletableFuture::join);
+            nodes.stream()
+                    .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
         }
     }
 
@@ -146,20 +153,27 @@ administer(cluster, "member remove 4");
     }
 
     private static void awaitEqualMembers(Path cluster) {
-        eventually("equal members", () -> run("status --timeout 60s --cluster " + cluster).objects().stream().map(row -> row.get("appliedIndex") ).distinct().count() == 1);
+        eventually(
+                "equal members",
+                () -> run("status --timeout 60s --cluster " + cluster).objects().stream()
+                                .map(row -> row.get("appliedIndex"))
+                                .distinct()
+                                .count()
+                        == 1);
     }
 
     private static void backUpAndPay(Path cluster, int snapshots) throws Exception {
         Files.deleteIfExists(cluster.resolve("backup"));
-administer(cluster, "backup " + cluster + "/backup");
-for (int i = 0; i < snapshots; i++) {
-administer(cluster, "snapshot save --all");
+        administer(cluster, "backup " + cluster + "/backup");
+        for (int i = 0; i < snapshots; i++) {
+            administer(cluster, "snapshot save --all");
             pay(cluster, "alice 1");
         }
     }
 
     private static ConcordatClient client(Path cluster) throws Exception {
-        return ConcordatClient.connect(cluster.resolve("client.toml"), cluster.resolve(ClusterFile.NAME), Duration.ofSeconds(60));
+        return ConcordatClient.connect(
+                cluster.resolve("client.toml"), cluster.resolve(ClusterFile.NAME), Duration.ofSeconds(60));
     }
 
     /** Waits for all members, so that none of them needs a transfer, which would leave other files. */
@@ -174,9 +188,10 @@ administer(cluster, "snapshot save --all");
     private static long receiptIndex(Path cluster) throws Exception {
         try (ConcordatClient client = client(cluster)) {
             Receipts receipts = client.receipts("main");
-Receipt receipt = receipts.submit(Accounts.CODEC.requests().encode("alice 0")).get();
-Files.writeString(cluster.resolve("receipt"), receipts.toJson(receipt));
-return receipt.batch().index();
+            Receipt receipt =
+                    receipts.submit(Accounts.CODEC.requests().encode("alice 0")).get();
+            Files.writeString(cluster.resolve("receipt"), receipts.toJson(receipt));
+            return receipt.batch().index();
         }
     }
 
@@ -203,11 +218,16 @@ return receipt.batch().index();
 
     private static List<String> unproved(Ran verified, String part) {
         Map<?, ?> named = (Map<?, ?>) ((Map<?, ?>) verified.exits(0).object().get("unproved")).get(part);
-        return named == null ? List.of() : ((List<?>) named.get("items")).stream().map(String::valueOf).toList();
+        return named == null
+                ? List.of()
+                : ((List<?>) named.get("items")).stream().map(String::valueOf).toList();
     }
 
     private static Object alice(Path home) {
-        return run("inspect state " + home + " --key alice" + CODE).exits(0).object().get("value");
+        return run("inspect state " + home + " --key alice" + CODE)
+                .exits(0)
+                .object()
+                .get("value");
     }
 
     @Test
@@ -218,80 +238,178 @@ return receipt.batch().index();
                 Ran ran = verify(stages.resolve(stage + "/node-2"), keys).exits(0);
                 boolean changed = honest.indexOf(stage) > 2;
 
-                assertThat(ran.object()).containsEntry("node", 2L).containsEntry("role", "voter").containsEntry("protocol", "pbft");
+                assertThat(ran.object())
+                        .containsEntry("node", 2L)
+                        .containsEntry("role", "voter")
+                        .containsEntry("protocol", "pbft");
                 assertThat(unproved(ran, "laterEpochs")).hasSize(changed && keys.equals("whole") ? 1 : 0);
-                assertThat(unproved(ran, "endedEpochs")).hasSize(!changed && !stage.equals("new") && keys.equals("later") ? 1 : 0);
-                assertThat(List.of("keys", "configuration", "logs", "unknownFiles")).allMatch(part -> unproved(ran, part).isEmpty());
+                assertThat(unproved(ran, "endedEpochs"))
+                        .hasSize(!changed && !stage.equals("new") && keys.equals("later") ? 1 : 0);
+                assertThat(List.of("keys", "configuration", "logs", "unknownFiles"))
+                        .allMatch(part -> unproved(ran, part).isEmpty());
             }
         }
     }
 
     @Test
-void aRepairedMemberPasses() throws Exception {
-List<Path> homes = Stream.of(1, 2, 3, 4).map(node -> stages.resolve("repaired/node-" + node)).toList();
-stage("repaired", "compact", cluster -> {
-pay(cluster, "alice 1");
-Accounts.ERROR.set(1);
-pay(cluster, "alice 1");
-eventually("a repair", () -> homes.stream().anyMatch(home -> Files.exists(home.resolve("data/snapshots/0/standing-repair"))));
-});
+    void aRepairedMemberPasses() throws Exception {
+        List<Path> homes = Stream.of(1, 2, 3, 4)
+                .map(node -> stages.resolve("repaired/node-" + node))
+                .toList();
+        stage("repaired", "compact", cluster -> {
+            pay(cluster, "alice 1");
+            Accounts.ERROR.set(1);
+            pay(cluster, "alice 1");
+            eventually("a repair", () -> homes.stream()
+                    .anyMatch(home -> Files.exists(home.resolve("data/snapshots/0/standing-repair"))));
+        });
 
-assertThat(homes).allMatch(home -> unproved(verify(home, "compact"), "unknownFiles").isEmpty());
-}
+        assertThat(homes).allMatch(home -> unproved(verify(home, "compact"), "unknownFiles")
+                .isEmpty());
+    }
 
-@Test
-void aRemovedMemberPassesAndIsCalledSo() {
-assertThat(verify(stages.resolve("fork/node-4"), "fork").exits(0).object()).containsEntry("role", "removed");
-}
+    @Test
+    void aRemovedMemberPassesAndIsCalledSo() {
+        assertThat(verify(stages.resolve("fork/node-4"), "fork").exits(0).object())
+                .containsEntry("role", "removed");
+    }
 
-private static Arguments change(String what, String stage, String finding, Step<HandedCopy> edit) {
+    private static Arguments change(String what, String stage, String finding, Step<HandedCopy> edit) {
         return Arguments.of(what, stage, finding, edit);
     }
 
     static Stream<Arguments> contradictions() {
         return Stream.of(
-            change("a command and its digest", "whole", "for another batch", copy -> copy.replace(HandedCopy.batch(HandedCopy.toCarolWithDigest(copy.payment().encoded())))),
-            change("a time", "whole", "for another batch", copy -> {
-                Batch old = copy.payment();
-                copy.replace(Batch.of(old.index(), old.proposedNanos(), old.wallMillis() - 1, old.bundles()));
-            }),
-            change("a moved command", "whole", "for another batch", copy -> {
-                Batch old = copy.batches().get(1);
-                copy.replace(Batch.of(2, old.proposedNanos(), old.wallMillis(), copy.payment().bundles()));
-            }),
-            change("a dropped entry", "whole", "are missing", copy -> copy.write(copy.batches().stream().filter(batch -> batch.index() != 3).toList(), 0)),
-            change("a term", "whole", "its term is 99", copy -> copy.write(copy.batches(), 99)),
-            change("a vote", "whole", "OWN_MESSAGE", copy -> copy.edit(RecordKind.OWN_MESSAGE, copy.all(RecordKind.OWN_MESSAGE).get(0).index(), HandedCopy::flipLast)),
-            change("a checkpoint", "later", "signature", copy -> copy.edit(RecordKind.OWN_MESSAGE, 2, HandedCopy::flipLast)),
-            change("no checkpoint", "later", "nothing proves", copy -> copy.deleteFrom(0, RecordKind.OWN_MESSAGE)),
-            change("the signed snapshot", "compact", "not the signed snapshot", copy -> copy.enrich(copy.marked(), "")),
-            change("a snapshot and its mark", "later", "signed another state", copy -> copy.mark(copy.enrich(copy.marked(), ""))),
-            change("the node's number", "later", "node 99", copy -> copy.claimToBe(99)),
-            change("the cluster's id", "new", "belongs to cluster", copy -> copy.editText("IDENTITY", text -> text.replaceAll("cluster .*", "cluster " + "0".repeat(32)))),
-            change("the first protocol", "later", "first members or their protocol", copy -> copy.editText("epoch-0", text -> text.replace("\"pbft\"", "\"raft\""))),
-            change("an earlier configuration", "changed", "certified configuration of epoch 1", copy -> copy.edit(RecordKind.EXECUTION_RULES, 3, old -> HandedCopy.swap(old, "payroll", "auditor"))),
-            change("the present configuration", "changed", "not the certified one", copy -> copy.edit(RecordKind.EXECUTION_RULES, 5, old -> HandedCopy.swap(old, "payroll", "auditor"))),
-            change("a command of an earlier epoch", "changed", "continue the chain", copy -> {
-                Batch old = copy.payment();
-                copy.edit(RecordKind.BATCH, old.index(), stored -> HandedCopy.toCarolWithDigest(old.encoded()));
-            }),
-            change("entries that lead to no epoch", "changed", "first entry of the epoch is missing", copy -> copy.deleteFrom(copy.payment().index() + 1, RecordKind.BATCH, RecordKind.CERTIFICATE)),
-            change("a chunk of the saved state", "whole", "chunk-", copy -> HandedCopy.editFile(copy.inSnapshots("chunk-" + copy.saved().chunks().get(0).hash().toHex()), HandedCopy::flipLast)),
-            change("the manifest of the saved state", "whole", "saved-manifest-", copy -> HandedCopy.editFile(copy.inSnapshots("saved-" + copy.saved().file()), HandedCopy::flipLast)),
-            change("a note", "later", "confirmed", copy -> Files.write(copy.inSnapshots("confirmed"), new byte[64])),
-            change("a command in the history", "compact", "differs from its digest", copy -> copy.editHistory(HandedCopy::toCarol)),
-            change("a digest in the history", "compact", "continue the chain", copy -> copy.editHistory(HandedCopy::toCarolWithDigest)),
-            change("another end of an epoch", "beyond", "another entry has ended epoch 0", copy -> {}),
-            change("other epochs in the log", "fork", "its epoch 1 is not the one", copy -> {
-                Files.delete(copy.home.resolve("epochs"));
-                Files.delete(copy.data.resolve("epochs"));
-            }),
-            change("other epochs in a file", "whole", "its epoch 1 is not the one", copy -> Files.copy(stages.resolve("fork/epochs"), copy.home.resolve("epochs"))));
+                change(
+                        "a command and its digest",
+                        "whole",
+                        "for another batch",
+                        copy -> copy.replace(HandedCopy.batch(
+                                HandedCopy.toCarolWithDigest(copy.payment().encoded())))),
+                change("a time", "whole", "for another batch", copy -> {
+                    Batch old = copy.payment();
+                    copy.replace(Batch.of(old.index(), old.proposedNanos(), old.wallMillis() - 1, old.bundles()));
+                }),
+                change("a moved command", "whole", "for another batch", copy -> {
+                    Batch old = copy.batches().get(1);
+                    copy.replace(Batch.of(
+                            2,
+                            old.proposedNanos(),
+                            old.wallMillis(),
+                            copy.payment().bundles()));
+                }),
+                change(
+                        "a dropped entry",
+                        "whole",
+                        "are missing",
+                        copy -> copy.write(
+                                copy.batches().stream()
+                                        .filter(batch -> batch.index() != 3)
+                                        .toList(),
+                                0)),
+                change("a term", "whole", "its term is 99", copy -> copy.write(copy.batches(), 99)),
+                change(
+                        "a vote",
+                        "whole",
+                        "OWN_MESSAGE",
+                        copy -> copy.edit(
+                                RecordKind.OWN_MESSAGE,
+                                copy.all(RecordKind.OWN_MESSAGE).get(0).index(),
+                                HandedCopy::flipLast)),
+                change(
+                        "a checkpoint",
+                        "later",
+                        "signature",
+                        copy -> copy.edit(RecordKind.OWN_MESSAGE, 2, HandedCopy::flipLast)),
+                change("no checkpoint", "later", "nothing proves", copy -> copy.deleteFrom(0, RecordKind.OWN_MESSAGE)),
+                change(
+                        "the signed snapshot",
+                        "compact",
+                        "not the signed snapshot",
+                        copy -> copy.enrich(copy.marked(), "")),
+                change(
+                        "a snapshot and its mark",
+                        "later",
+                        "signed another state",
+                        copy -> copy.mark(copy.enrich(copy.marked(), ""))),
+                change("the node's number", "later", "node 99", copy -> copy.claimToBe(99)),
+                change(
+                        "the cluster's id",
+                        "new",
+                        "belongs to cluster",
+                        copy -> copy.editText(
+                                "IDENTITY", text -> text.replaceAll("cluster .*", "cluster " + "0".repeat(32)))),
+                change(
+                        "the first protocol",
+                        "later",
+                        "first members or their protocol",
+                        copy -> copy.editText("epoch-0", text -> text.replace("\"pbft\"", "\"raft\""))),
+                change(
+                        "an earlier configuration",
+                        "changed",
+                        "certified configuration of epoch 1",
+                        copy -> copy.edit(
+                                RecordKind.EXECUTION_RULES, 3, old -> HandedCopy.swap(old, "payroll", "auditor"))),
+                change(
+                        "the present configuration",
+                        "changed",
+                        "not the certified one",
+                        copy -> copy.edit(
+                                RecordKind.EXECUTION_RULES, 5, old -> HandedCopy.swap(old, "payroll", "auditor"))),
+                change("a command of an earlier epoch", "changed", "continue the chain", copy -> {
+                    Batch old = copy.payment();
+                    copy.edit(RecordKind.BATCH, old.index(), stored -> HandedCopy.toCarolWithDigest(old.encoded()));
+                }),
+                change(
+                        "entries that lead to no epoch",
+                        "changed",
+                        "first entry of the epoch is missing",
+                        copy -> copy.deleteFrom(copy.payment().index() + 1, RecordKind.BATCH, RecordKind.CERTIFICATE)),
+                change(
+                        "a chunk of the saved state",
+                        "whole",
+                        "chunk-",
+                        copy -> HandedCopy.editFile(
+                                copy.inSnapshots("chunk-"
+                                        + copy.saved().chunks().get(0).hash().toHex()),
+                                HandedCopy::flipLast)),
+                change(
+                        "the manifest of the saved state",
+                        "whole",
+                        "saved-manifest-",
+                        copy -> HandedCopy.editFile(
+                                copy.inSnapshots("saved-" + copy.saved().file()), HandedCopy::flipLast)),
+                change(
+                        "a note",
+                        "later",
+                        "confirmed",
+                        copy -> Files.write(copy.inSnapshots("confirmed"), new byte[64])),
+                change(
+                        "a command in the history",
+                        "compact",
+                        "differs from its digest",
+                        copy -> copy.editHistory(HandedCopy::toCarol)),
+                change(
+                        "a digest in the history",
+                        "compact",
+                        "continue the chain",
+                        copy -> copy.editHistory(HandedCopy::toCarolWithDigest)),
+                change("another end of an epoch", "beyond", "another entry has ended epoch 0", copy -> {}),
+                change("other epochs in the log", "fork", "its epoch 1 is not the one", copy -> {
+                    Files.delete(copy.home.resolve("epochs"));
+                    Files.delete(copy.data.resolve("epochs"));
+                }),
+                change(
+                        "other epochs in a file",
+                        "whole",
+                        "its epoch 1 is not the one",
+                        copy -> Files.copy(stages.resolve("fork/epochs"), copy.home.resolve("epochs"))));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("contradictions")
-    void damageAndContradictionsAreRefused(String what, String stage, String finding, Step<HandedCopy> edit) throws Exception {
+    void damageAndContradictionsAreRefused(String what, String stage, String finding, Step<HandedCopy> edit)
+            throws Exception {
         HandedCopy copy = handed(stage);
         edit.on(copy);
 
@@ -300,22 +418,44 @@ private static Arguments change(String what, String stage, String finding, Step<
 
     static Stream<Arguments> unsignedParts() {
         return Stream.of(
-            change("main under raft", "fork", "logs", copy -> {}),
-            change("data/history", "whole", "history", copy -> {}),
-            change("main", "compact", "states", copy -> Files.delete(copy.inSnapshots(copy.marked().file()))),
-            change("cluster.toml", "whole", "configuration", copy -> HandedCopy.editFile(copy.home.resolve(ClusterFile.NAME), old -> HandedCopy.swap(old, "\"main\"", "\"test\""))),
-            change("data/epoch-0", "later", "configuration", copy -> copy.editText("epoch-0", text -> text.replaceAll("clients = .*", "clients = []"))),
-            change("recovered.whole", "whole", "recovery", copy -> Files.createDirectory(copy.home.resolve("recovered.whole"))),
-            change("data/snapshots/0/novel", "whole", "unknownFiles", copy -> Files.createFile(copy.inSnapshots("novel"))),
-            change("where each log ends", "whole", "notes", copy -> {
-                copy.write(copy.batches().subList(0, 3), 0);
-                copy.deleteFrom(4, RecordKind.CERTIFICATE);
-            }),
-            change("all", "whole", "clientSignatures", copy -> {
-                Batch old = copy.payment();
-                String signature = HandedCopy.text(old.bundles().get(0).signature());
-                copy.replace(HandedCopy.batch(HandedCopy.swap(old.encoded(), signature, "\0".repeat(64))));
-            }));
+                change("main under raft", "fork", "logs", copy -> {}),
+                change("data/history", "whole", "history", copy -> {}),
+                change(
+                        "main",
+                        "compact",
+                        "states",
+                        copy -> Files.delete(copy.inSnapshots(copy.marked().file()))),
+                change(
+                        "cluster.toml",
+                        "whole",
+                        "configuration",
+                        copy -> HandedCopy.editFile(
+                                copy.home.resolve(ClusterFile.NAME),
+                                old -> HandedCopy.swap(old, "\"main\"", "\"test\""))),
+                change(
+                        "data/epoch-0",
+                        "later",
+                        "configuration",
+                        copy -> copy.editText("epoch-0", text -> text.replaceAll("clients = .*", "clients = []"))),
+                change(
+                        "recovered.whole",
+                        "whole",
+                        "recovery",
+                        copy -> Files.createDirectory(copy.home.resolve("recovered.whole"))),
+                change(
+                        "data/snapshots/0/novel",
+                        "whole",
+                        "unknownFiles",
+                        copy -> Files.createFile(copy.inSnapshots("novel"))),
+                change("where each log ends", "whole", "notes", copy -> {
+                    copy.write(copy.batches().subList(0, 3), 0);
+                    copy.deleteFrom(4, RecordKind.CERTIFICATE);
+                }),
+                change("all", "whole", "clientSignatures", copy -> {
+                    Batch old = copy.payment();
+                    String signature = HandedCopy.text(old.bundles().get(0).signature());
+                    copy.replace(HandedCopy.batch(HandedCopy.swap(old.encoded(), signature, "\0".repeat(64))));
+                }));
     }
 
     @ParameterizedTest(name = "{2}: {0}")
@@ -325,7 +465,14 @@ private static Arguments change(String what, String stage, String finding, Step<
         edit.on(copy);
 
         assertThat(unproved(verify(copy.home, stage), part)).contains(item);
-        assertThat(Ran.concordat("verify", copy.home.toString(), "--keys", keys(stage).toString()).out().lines()).anyMatch(line -> line.contains("unproved " + part) && line.contains(item));
+        assertThat(Ran.concordat(
+                                "verify",
+                                copy.home.toString(),
+                                "--keys",
+                                keys(stage).toString())
+                        .out()
+                        .lines())
+                .anyMatch(line -> line.contains("unproved " + part) && line.contains(item));
     }
 
     @Test
@@ -364,7 +511,9 @@ private static Arguments change(String what, String stage, String finding, Step<
             }
         }
 
-        assertThat(((Map<?, ?>) verify(audit, stage).exits(0).object().get("unproved")).keySet()).map(String::valueOf).containsExactlyInAnyOrder("clientSignatures", "notes", "localFiles");
+        assertThat(((Map<?, ?>) verify(audit, stage).exits(0).object().get("unproved")).keySet())
+                .map(String::valueOf)
+                .containsExactlyInAnyOrder("clientSignatures", "notes", "localFiles");
         assertThat(alice(audit)).isEqualTo(balance);
         run("recover " + audit + " --yes" + CODE).exits(0);
         assertThat(alice(audit)).isEqualTo(balance);
@@ -386,7 +535,10 @@ private static Arguments change(String what, String stage, String finding, Step<
         HandedCopy copy = handed("compact");
         long index = copy.editHistory(HandedCopy::toCarol);
 
-        assertThat(run("inspect state " + copy.home + " --history --at " + index + CODE).exits(1).err()).contains("differs from its digest");
+        assertThat(run("inspect state " + copy.home + " --history --at " + index + CODE)
+                        .exits(1)
+                        .err())
+                .contains("differs from its digest");
     }
 
     @Test
@@ -405,7 +557,8 @@ private static Arguments change(String what, String stage, String finding, Step<
         HandedCopy copy = handed("compact");
         HandedCopy.editFile(copy.firstHistoryFile(), old -> old.slice(0, old.length() - 5));
 
-        assertThat((String) verify(copy.home, "compact").exits(0).object().get("uncovered")).contains("history/");
+        assertThat((String) verify(copy.home, "compact").exits(0).object().get("uncovered"))
+                .contains("history/");
     }
 
     @Test
@@ -416,10 +569,13 @@ private static Arguments change(String what, String stage, String finding, Step<
         assertThat(unproved(verify(backup, "later"), "states")).containsExactly("main");
         assertThat(unproved(verify(backup, "later"), "configuration")).isEmpty();
         assertThat(unproved(run("verify " + backup), "keys")).isNotEmpty();
-        assertThat(unproved(verify(stages.resolve("later/backup"), "whole"), "laterEpochs")).isNotEmpty();
+        assertThat(unproved(verify(stages.resolve("later/backup"), "whole"), "laterEpochs"))
+                .isNotEmpty();
         assertThat(verify(backup, "foreign").exits(7).err()).contains("belongs to cluster");
-        assertThat(verify(stages.resolve("fork/backup"), "later").exits(7).err()).contains("its epoch 1 is not");
-        assertThat(verify(stages.resolve("beyond/backup"), "later").exits(7).err()).contains("lies beyond epoch 0");
+        assertThat(verify(stages.resolve("fork/backup"), "later").exits(7).err())
+                .contains("its epoch 1 is not");
+        assertThat(verify(stages.resolve("beyond/backup"), "later").exits(7).err())
+                .contains("lies beyond epoch 0");
     }
 
     @ParameterizedTest

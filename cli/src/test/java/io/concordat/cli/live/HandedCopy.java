@@ -58,7 +58,8 @@ final class HandedCopy {
 
     List<StoredRecord> all(RecordKind kind) throws Exception {
         List<StoredRecord> found = new ArrayList<>();
-        try (RocksDB log = log(); var at = log.newIterator()) {
+        try (RocksDB log = log();
+                var at = log.newIterator()) {
             for (at.seekToFirst(); at.isValid(); at.next()) {
                 found.add(RecordFormat.decode(Bytes.wrap(at.key()), Bytes.wrap(at.value())));
             }
@@ -68,12 +69,17 @@ final class HandedCopy {
     }
 
     StoredRecord get(RecordKind kind, long index) throws Exception {
-        return all(kind).stream().filter(record -> record.index() == index).findFirst().orElseThrow();
+        return all(kind).stream()
+                .filter(record -> record.index() == index)
+                .findFirst()
+                .orElseThrow();
     }
 
     private void put(StoredRecord record) throws Exception {
         try (RocksDB log = log()) {
-            log.put(RecordFormat.key(0, record.kind(), record.index()).toArray(), RecordFormat.encode(record).toArray());
+            log.put(
+                    RecordFormat.key(0, record.kind(), record.index()).toArray(),
+                    RecordFormat.encode(record).toArray());
         }
     }
 
@@ -85,7 +91,9 @@ final class HandedCopy {
     void deleteFrom(long index, RecordKind... kinds) throws Exception {
         try (RocksDB log = log()) {
             for (RecordKind kind : kinds) {
-                log.deleteRange(RecordFormat.key(0, kind, index).toArray(), RecordFormat.endOf(0, kind).toArray());
+                log.deleteRange(
+                        RecordFormat.key(0, kind, index).toArray(),
+                        RecordFormat.endOf(0, kind).toArray());
             }
         }
     }
@@ -93,18 +101,27 @@ final class HandedCopy {
     List<Batch> batches() throws Exception {
         List<StoredRecord> bodies = all(RecordKind.BODY);
         return all(RecordKind.BATCH).stream()
-                .map(entry -> entry.payload().isEmpty() ? bodies.stream().filter(body -> body.index() == entry.index()).findFirst().orElseThrow() : entry)
+                .map(entry -> entry.payload().isEmpty()
+                        ? bodies.stream()
+                                .filter(body -> body.index() == entry.index())
+                                .findFirst()
+                                .orElseThrow()
+                        : entry)
                 .map(record -> batch(record.payload()))
                 .toList();
     }
 
     Batch payment() throws Exception {
-        return batches().stream().filter(batch -> text(batch.encoded()).contains("alice")).findFirst().orElseThrow();
+        return batches().stream()
+                .filter(batch -> text(batch.encoded()).contains("alice"))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Replaces a whole log of epoch 0, with a new chain and watermark. */
     void write(List<Batch> batches, long lastTerm) throws Exception {
-        GroupContext context = ClusterFile.read(home.resolve(ClusterFile.NAME)).history().context(0);
+        GroupContext context =
+                ClusterFile.read(home.resolve(ClusterFile.NAME)).history().context(0);
         deleteFrom(0, RecordKind.BATCH, RecordKind.BODY, RecordKind.OWN_MESSAGE);
         long last = batches.get(batches.size() - 1).index();
         Hash chain = Hash.ZERO;
@@ -118,7 +135,11 @@ final class HandedCopy {
     }
 
     void replace(Batch other) throws Exception {
-        write(batches().stream().map(old -> old.index() == other.index() ? other : old).toList(), 0);
+        write(
+                batches().stream()
+                        .map(old -> old.index() == other.index() ? other : old)
+                        .toList(),
+                0);
     }
 
     private void editWatermark(Consumer<ByteBuffer> change) throws IOException {
@@ -144,7 +165,8 @@ final class HandedCopy {
     }
 
     void editText(String name, UnaryOperator<String> change) throws IOException {
-        DurableFiles.write(data.resolve(name), change.apply(Objects.requireNonNull(DurableFiles.read(data.resolve(name)))));
+        DurableFiles.write(
+                data.resolve(name), change.apply(Objects.requireNonNull(DurableFiles.read(data.resolve(name)))));
     }
 
     LogStart mark() throws Exception {
@@ -154,11 +176,15 @@ final class HandedCopy {
 
     void mark(Manifest snapshot) throws Exception {
         LogStart old = mark();
-        edit(RecordKind.SNAPSHOT_MARK, 0, payload -> new LogStart(old.boundary(), old.membership(), old.genesisEpoch(), snapshot.mark()).toRecord().payload());
+        edit(RecordKind.SNAPSHOT_MARK, 0, payload -> new LogStart(
+                        old.boundary(), old.membership(), old.genesisEpoch(), snapshot.mark())
+                .toRecord()
+                .payload());
     }
 
     SnapshotStore snapshots() throws IOException {
-        try (InspectedDirectory directory = new InspectedDirectory(data); Disk disk = directory.read(warning -> {})) {
+        try (InspectedDirectory directory = new InspectedDirectory(data);
+                Disk disk = directory.read(warning -> {})) {
             return SnapshotStore.open(disk.snapshots(0));
         }
     }
@@ -186,7 +212,10 @@ final class HandedCopy {
         });
         state.writable(true);
         state.put(entry[0], entry[1]);
-        Manifest forged = SnapshotWriter.writeNow(snapshots(), new FrozenGroup(old.index(), old.clusterNanos(), state.freeze(), null), new SnapshotWriter.WriteJob.Metadata(old.term(), old.hash(), old.membership(), old.pace()));
+        Manifest forged = SnapshotWriter.writeNow(
+                snapshots(),
+                new FrozenGroup(old.index(), old.clusterNanos(), state.freeze(), null),
+                new SnapshotWriter.WriteJob.Metadata(old.term(), old.hash(), old.membership(), old.pace()));
         Files.delete(inSnapshots(prefix + old.file()));
         Files.move(inSnapshots(forged.file()), inSnapshots(prefix + forged.file()));
         return forged;
@@ -234,8 +263,15 @@ final class HandedCopy {
     }
 
     static Bytes toCarolWithDigest(Bytes batch) {
-        Bytes old = batch(batch).bundles().stream().map(Bundle::payload).filter(each -> text(each).contains("alice")).findFirst().orElseThrow();
-        return swap(toCarol(batch), text(Hash.of(old).bytes()), text(Hash.of(toCarol(old)).bytes()));
+        Bytes old = batch(batch).bundles().stream()
+                .map(Bundle::payload)
+                .filter(each -> text(each).contains("alice"))
+                .findFirst()
+                .orElseThrow();
+        return swap(
+                toCarol(batch),
+                text(Hash.of(old).bytes()),
+                text(Hash.of(toCarol(old)).bytes()));
     }
 
     static Batch batch(Bytes encoded) {

@@ -92,7 +92,10 @@ class VerifyEpochsTest {
     @Test
     void votersTheLearnerAndRestoredNodesAreIntact() {
         for (int each = 1; each <= 5; each++) {
-            assertThat(Ran.json("verify", home.resolve("c/node-" + each).toString()).exits(0).object()).containsEntry("role", each == 5 ? "learner" : "voter");
+            assertThat(Ran.json("verify", home.resolve("c/node-" + each).toString())
+                            .exits(0)
+                            .object())
+                    .containsEntry("role", each == 5 ? "learner" : "voter");
         }
         Ran.json(
                         "restore",

@@ -27,7 +27,8 @@ class VerifyReleasedTest {
 
     @ParameterizedTest
     @MethodSource("io.concordat.cli.released.InspectReleasedTest#samples")
-    void everyMemberPassesWithAndWithoutEpochsAndEachFileHasAKind(String name, @TempDir Path auditor) throws IOException {
+    void everyMemberPassesWithAndWithoutEpochsAndEachFileHasAKind(String name, @TempDir Path auditor)
+            throws IOException {
         try (Sample sample = new Sample(name, directory)) {
             List<Path> homes = sample.homes();
             for (Path home : homes) {
@@ -36,20 +37,27 @@ class VerifyReleasedTest {
                 // Node 1 is behind, so it gets epochs that it has missed.
                 Path keys = home.endsWith("node-2") ? oldest : newest;
 
-                assertThat(unproved(home, keys).keySet()).map(String::valueOf).doesNotContain("unknownFiles", "configuration");
+                assertThat(unproved(home, keys).keySet())
+                        .map(String::valueOf)
+                        .doesNotContain("unknownFiles", "configuration");
             }
         }
     }
 
     private static Map<?, ?> unproved(Path home, Path keys) {
-        return (Map<?, ?>) Ran.json("verify", home.toString(), "--keys", keys.toString()).exits(0).object().get("unproved");
+        return (Map<?, ?>) Ran.json("verify", home.toString(), "--keys", keys.toString())
+                .exits(0)
+                .object()
+                .get("unproved");
     }
 
     @Test
     void aDurableStoreIsUnprovedAndARecoveryRefusesAnAlteredOne() throws Exception {
         try (Sample sample = new Sample("0.9/pbft-killed", directory)) {
             Path altered = sample.homes().get(1);
-            assertThat(String.valueOf(unproved(altered, directory.resolve("cluster.toml")).get("durableStores"))).contains("visitors", "diary");
+            assertThat(String.valueOf(
+                            unproved(altered, directory.resolve("cluster.toml")).get("durableStores")))
+                    .contains("visitors", "diary");
             for (Path checkpoint : Volume.list(directory.resolve("node-2-visitors/checkpoints"))) {
                 alterLastValue(checkpoint);
             }
@@ -64,7 +72,8 @@ class VerifyReleasedTest {
 
     /** The size and the stored summary stay as they are. */
     private static void alterLastValue(Path checkpoint) throws Exception {
-        try (RocksDB database = RocksDB.open(checkpoint.toString()); var at = database.newIterator()) {
+        try (RocksDB database = RocksDB.open(checkpoint.toString());
+                var at = database.newIterator()) {
             at.seekToLast();
             if (at.isValid()) {
                 byte[] value = at.value();
@@ -79,7 +88,11 @@ class VerifyReleasedTest {
     private static void recover(Path home) throws IOException {
         TextStore diary = new TextStore(home.resolveSibling(home.getFileName() + "-store"));
         try (RocksDbStore visitors = new RocksDbStore(home.resolveSibling(home.getFileName() + "-visitors"))) {
-            ClusterRecovery.of(home).host("orders", Orders::new).host("diary", () -> new Diary(diary)).host("visitors", () -> new Visitors(visitors, false)).run();
+            ClusterRecovery.of(home)
+                    .host("orders", Orders::new)
+                    .host("diary", () -> new Diary(diary))
+                    .host("visitors", () -> new Visitors(visitors, false))
+                    .run();
         }
     }
 }

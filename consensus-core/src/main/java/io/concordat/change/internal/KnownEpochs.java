@@ -14,7 +14,8 @@ public record KnownEpochs(EpochHistory history) {
     /** Why the epochs of a group cannot be those of this cluster; null if they agree as far as both reach. */
     public @Nullable String contradiction(EpochHistory found) {
         if (!found.cluster().equals(history.cluster())) {
-            return "it belongs to cluster " + found.cluster().toHex() + ", and the keys to " + history.cluster().toHex();
+            return "it belongs to cluster " + found.cluster().toHex() + ", and the keys to "
+                    + history.cluster().toHex();
         }
         if (!sameVoters(found.roster(0), history.roster(0))) {
             return "its first members or their protocol are not those in the file of keys";
@@ -42,7 +43,8 @@ public record KnownEpochs(EpochHistory history) {
         }
         return next > history.epoch()
                 || (sameVoters(found.next(), history.roster(next))
-                        && found.configuration().equals(history.into(next).handover().configuration()));
+                        && found.configuration()
+                                .equals(history.into(next).handover().configuration()));
     }
 
     /** Addresses may differ between honest copies of epoch 0. */
@@ -62,7 +64,9 @@ public record KnownEpochs(EpochHistory history) {
 
     /** Null unless the index at which the epoch has ended is known. */
     public @Nullable Handover endOf(int group, long epoch) {
-        return group == 0 && epoch >= 0 && epoch < history.epoch() ? history.into(epoch + 1).handover() : null;
+        return group == 0 && epoch >= 0 && epoch < history.epoch()
+                ? history.into(epoch + 1).handover()
+                : null;
     }
 
     /** Why the entry {@code index} cannot have been executed in {@code epoch}; null if it can. */

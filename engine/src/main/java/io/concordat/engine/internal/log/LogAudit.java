@@ -63,7 +63,9 @@ public final class LogAudit {
             LogTail tail,
             Recovery recovery,
             @Nullable LogStart start,
-            long boots, @Nullable EpochHistory history, @Nullable Long provedFrom) {
+            long boots,
+            @Nullable EpochHistory history,
+            @Nullable Long provedFrom) {
         private static Report ofNoLog(int group, Recovery recovery, long boots) {
             return new Report(group, 0, 0, LogTail.EMPTY, recovery, null, boots, null, null);
         }
@@ -81,7 +83,7 @@ public final class LogAudit {
         Epochs epochs = terms.epochs();
         EpochHistory history = null;
         if (epochs != null) {
- EpochHistory deciding = deciding(disk, terms, epochs);
+            EpochHistory deciding = deciding(disk, terms, epochs);
             Configuration present = deciding.configuration();
             GroupDefinition defined =
                     present == null ? null : present.group(group).orElse(null);
@@ -109,7 +111,8 @@ public final class LogAudit {
         }
         mustBeKnown(terms.members(), genesis, group);
         if (start != null && start.genesisEpoch() != genesis.epoch()) {
-            throw refuted(group, RecordKind.SNAPSHOT_MARK, 0, "no certificate leads to its epoch " + start.genesisEpoch());
+            throw refuted(
+                    group, RecordKind.SNAPSHOT_MARK, 0, "no certificate leads to its epoch " + start.genesisEpoch());
         }
         GroupContext context = new GroupContext(cluster, group, genesis.epoch());
         LogSetup setup = new LogSetup(disk, context, genesis, node, terms.limits());
@@ -134,8 +137,10 @@ public final class LogAudit {
     }
 
     private static EpochHistory deciding(Disk disk, AuditTerms terms, Epochs epochs) throws StorageException {
-        EpochHistory found = Objects.requireNonNull(EpochRecords.load(disk, epochs.known().upTo(0), terms.verifier()));
-        mustHold(0, RecordKind.EXECUTION_RULES, 2 * found.epoch(), new KnownEpochs(epochs.known()).contradiction(found));
+        EpochHistory found =
+                Objects.requireNonNull(EpochRecords.load(disk, epochs.known().upTo(0), terms.verifier()));
+        mustHold(
+                0, RecordKind.EXECUTION_RULES, 2 * found.epoch(), new KnownEpochs(epochs.known()).contradiction(found));
         return found;
     }
 
@@ -145,12 +150,18 @@ public final class LogAudit {
         int group = history.group();
         mustHold(group, RecordKind.EXECUTION_RULES, 2 * history.epoch(), known.contradiction(history));
         Map<Long, Hash> certified = new HashMap<>();
-        history.certificates().forEach(each -> certified.put(each.handover().nextEpoch(), each.handover().configuration()));
+        history.certificates()
+                .forEach(each -> certified.put(
+                        each.handover().nextEpoch(), each.handover().configuration()));
         each(log.setup().disk().store(), group, RecordKind.EXECUTION_RULES, put -> {
             long index = put.key().index();
             Configuration stored = index % 2 == 0 ? null : log.configuration(index / 2);
             if (stored != null && !stored.digest().equals(certified.get(index / 2))) {
-                throw refuted(group, RecordKind.EXECUTION_RULES, index, "it is not the certified configuration of epoch " + index / 2);
+                throw refuted(
+                        group,
+                        RecordKind.EXECUTION_RULES,
+                        index,
+                        "it is not the certified configuration of epoch " + index / 2);
             }
         });
         Handover end = known.endOf(group, history.epoch());
@@ -160,7 +171,11 @@ public final class LogAudit {
             SnapshotId marked = start == null ? null : start.snapshot().id();
             Hash last = marked != null && marked.index() >= end.index() ? marked.hash() : log.hash(end.index());
             if (!last.equals(Hash.ZERO) && !last.equals(end.hash())) {
-                throw refuted(group, RecordKind.BATCH, end.index(), "by the file epochs, another entry has ended epoch " + history.epoch() + " here");
+                throw refuted(
+                        group,
+                        RecordKind.BATCH,
+                        end.index(),
+                        "by the file epochs, another entry has ended epoch " + history.epoch() + " here");
             }
         }
     }
@@ -210,7 +225,8 @@ public final class LogAudit {
             }
         }
         // Only the chain to the first entry proves the entries before it, even if a later snapshot is signed.
-        if ((start == null || start.boundary().index() < epochs.firstIndex()) && log.hash(epochs.firstIndex()).equals(Hash.ZERO)) {
+        if ((start == null || start.boundary().index() < epochs.firstIndex())
+                && log.hash(epochs.firstIndex()).equals(Hash.ZERO)) {
             throw refuted(group, RecordKind.BATCH, epochs.firstIndex(), "the first entry of the epoch is missing");
         }
         return walk(setup, history, slots, proofs, entry -> {
@@ -225,7 +241,11 @@ public final class LogAudit {
     }
 
     private static Report walk(
-            LogSetup setup, @Nullable EpochHistory history, WatermarkSlots slots, @Nullable ProofAudit proofs, EntryCheck check)
+            LogSetup setup,
+            @Nullable EpochHistory history,
+            WatermarkSlots slots,
+            @Nullable ProofAudit proofs,
+            EntryCheck check)
             throws StorageException {
         int group = setup.context().group();
         KeyValueStore store = setup.disk().store();
@@ -246,13 +266,25 @@ public final class LogAudit {
         }
         Recovery recovery = RecoveryDecision.judge(watermark, slots.copiedWhileRunning(), contents.tail, contents.seen);
         LogStart start = LogContents.mark(store, group);
-        if (start != null && start.boundary().index() == start.snapshot().index() && !start.boundary().hash().equals(start.snapshot().id().hash())) {
+        if (start != null
+                && start.boundary().index() == start.snapshot().index()
+                && !start.boundary().hash().equals(start.snapshot().id().hash())) {
             throw refuted(group, RecordKind.SNAPSHOT_MARK, 0, "the log does not continue its snapshot");
         }
-        return new Report(group, history == null ? 0 : history.epoch(), contents.firstIndex(), contents.tail, recovery, start, boots, history, proofs == null ? null : provedFrom(setup, start, proofs));
+        return new Report(
+                group,
+                history == null ? 0 : history.epoch(),
+                contents.firstIndex(),
+                contents.tail,
+                recovery,
+                start,
+                boots,
+                history,
+                proofs == null ? null : provedFrom(setup, start, proofs));
     }
 
-    private static @Nullable Long provedFrom(LogSetup setup, @Nullable LogStart start, ProofAudit proofs) throws StorageException {
+    private static @Nullable Long provedFrom(LogSetup setup, @Nullable LogStart start, ProofAudit proofs)
+            throws StorageException {
         if (start != null && proofs.examination.snapshot(start.snapshot().id()) == null) {
             return start.snapshot().index();
         }

@@ -81,7 +81,11 @@ public final class LogContents {
             LogEntry entry = walk.next(key, value);
             // The chain covers only the headers of the bundles.
             if (!entry.batch().intact()) {
-                throw damaged(group, RecordKind.BATCH, entry.index(), new MalformedException("a payload differs from its digest"));
+                throw damaged(
+                        group,
+                        RecordKind.BATCH,
+                        entry.index(),
+                        new MalformedException("a payload differs from its digest"));
             }
             inspection.see(entry);
             contents.add(entry);

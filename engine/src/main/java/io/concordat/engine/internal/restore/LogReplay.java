@@ -249,7 +249,9 @@ public final class LogReplay {
             return;
         }
         if (!entry.batch().intact()) {
-            throw failed(Advice.with("a command of entry " + entry.index() + " differs from its digest", "Use the files of another member."));
+            throw failed(Advice.with(
+                    "a command of entry " + entry.index() + " differs from its digest",
+                    "Use the files of another member."));
         }
         if (history.epochAt(entry.index()) > epoch) {
             if (machine.end() == null) {

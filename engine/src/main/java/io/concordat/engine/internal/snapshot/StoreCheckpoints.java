@@ -352,7 +352,8 @@ public final class StoreCheckpoints implements StoreKeeper {
             if (!state.equals(found)) {
                 throw StorageException.failed(
                         "the durable store of " + describe(origin) + " was altered or is damaged: its content gives "
-                                + found + ", and the log gives " + state + ". Recover another member, or restore a backup",
+                                + found + ", and the log gives " + state
+                                + ". Recover another member, or restore a backup",
                         null);
             }
         } finally {

@@ -90,7 +90,7 @@ final class EntryCursor implements Closeable {
         Bytes head = Bytes.wrap(in.readNBytes(EntryFile.FRAME_BYTES));
         if (head.length() < EntryFile.FRAME_BYTES) {
             incompleteFrame = incompleteFrame < 0 ? offset : incompleteFrame;
-throw new MalformedException("its end is missing");
+            throw new MalformedException("its end is missing");
         }
         ByteReader fields = new ByteReader(head);
         int length = fields.u32();
@@ -99,9 +99,9 @@ throw new MalformedException("its end is missing");
         }
         Bytes content = Bytes.wrap(in.readNBytes(length));
         if (content.length() < length) {
-incompleteFrame = offset;
-}
-offset += (long) EntryFile.FRAME_BYTES + content.length();
+            incompleteFrame = offset;
+        }
+        offset += (long) EntryFile.FRAME_BYTES + content.length();
         return fields.u32() == RecordFormat.crc(content) ? content : null;
     }
 

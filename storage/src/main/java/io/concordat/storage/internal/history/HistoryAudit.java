@@ -56,14 +56,17 @@ public final class HistoryAudit {
     }
 
     /** Returns the hash of the entry. */
-    private static Hash checked(@Nullable LogEntry entry, long index, @Nullable Hash previous, EntryFile file) throws MalformedException {
+    private static Hash checked(@Nullable LogEntry entry, long index, @Nullable Hash previous, EntryFile file)
+            throws MalformedException {
         if (entry == null || entry.index() != index) {
             throw new MalformedException("it is damaged");
         }
         if (!entry.batch().intact()) {
             throw new MalformedException("a payload differs from its digest");
         }
-        if (previous != null && !LogChain.link(previous, entry.term(), entry.batch().digest(file.context())).equals(entry.hash())) {
+        if (previous != null
+                && !LogChain.link(previous, entry.term(), entry.batch().digest(file.context()))
+                        .equals(entry.hash())) {
             throw new MalformedException("its hash does not continue the chain");
         }
         return entry.hash();
