@@ -26,6 +26,7 @@ final class FinalChecks {
     private static final Duration STATUS_WAIT = Duration.ofSeconds(1);
     private static final long RETRY_MILLIS = 200;
     private static final String NOT_READ = "not everything could be read back";
+private static final String NOT_COMPARED = "the nodes did not reach one index";
 
     /** The log has the reason. */
     private static final Findings ABORTED = new Findings("", Map.of(), "");
@@ -73,7 +74,7 @@ final class FinalChecks {
         }
         long deadline = System.nanoTime() + LIMIT.toNanos();
         while (log.aborted() || !readBack()) {
-            Optional<Findings> refusal = refusal();
+            Optional<Findings> refusal = refusal(NOT_READ);
             if (refusal.isPresent()) {
                 return refusal.get();
             }
@@ -110,7 +111,7 @@ final class FinalChecks {
      * Why waiting will not help. Members whose log gives other results after a restart serve nothing, and a lone one
      * stops, so the history does not show what is wrong with their state machine.
      */
-    private Optional<Findings> refusal() throws InterruptedException {
+    private Optional<Findings> refusal(String unfinished) throws InterruptedException {
         if (log.aborted()) {
             return Optional.of(ABORTED);
         }
@@ -120,13 +121,13 @@ final class FinalChecks {
                 .map(status -> "node " + status.getNode() + ": " + status.getConditionsOrThrow(Condition.STATES_DIFFER))
                 .toList();
         if (2 * differing.size() >= members.size()) {
-            return Optional.of(new Findings(NOT_READ, Map.of(), "the nodes' states differ; " + differing.get(0)));
+            return Optional.of(new Findings(unfinished, Map.of(), "the nodes' states differ; " + differing.get(0)));
         }
         List<Integer> stopped = members.stream()
                 .filter(node -> cluster.processes().process(node).isEmpty())
                 .toList();
         return 2 * stopped.size() >= members.size()
-                ? Optional.of(unfinished(NOT_READ + ", because node " + stopped.get(0)
+                ? Optional.of(unfinished(unfinished + ", because node " + stopped.get(0)
                         + " has stopped without a fault: " + lastLines(stopped.get(0))))
                 : Optional.empty();
     }
@@ -160,12 +161,12 @@ final class FinalChecks {
                 return new Findings(
                         "", hashes, differ ? "the nodes' states differ at index " + index + ": " + hashes : "");
             }
-            Optional<Findings> refusal = refusal();
+            Optional<Findings> refusal = refusal(NOT_COMPARED);
             if (refusal.isPresent()) {
                 return refusal.get();
             }
             TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         }
-        return unfinished("the nodes did not reach one index within " + LIMIT.toSeconds() + " s of healing");
+        return unfinished(NOT_COMPARED + " within " + LIMIT.toSeconds() + " s of healing");
     }
 }
