@@ -38,7 +38,7 @@ final class Namespaces implements Addresses, AutoCloseable {
         if (!machine.root()) {
             return Optional.of("making network namespaces needs root");
         }
-        Optional<String> program = machine.needs("ip");
+        Optional<String> program = machine.needs("ip", "nsenter");
         if (program.isPresent()) {
             return program;
         }
@@ -117,9 +117,12 @@ final class Namespaces implements Addresses, AutoCloseable {
         return address(1, node);
     }
 
-    /** The command before the one that is to run there. */
+    /**
+     * The command before the one that is to run there. {@code ip netns exec} would also copy the mounts, and a disk
+     * cannot return from a power cut while another node has such a copy.
+     */
     List<String> inside(int node) {
-        return List.of("ip", "netns", "exec", name(node));
+        return List.of("nsenter", "--net=/var/run/netns/" + name(node));
     }
 
     /** Packets from one node to another are dropped. Of two nodes the smaller one dials. */

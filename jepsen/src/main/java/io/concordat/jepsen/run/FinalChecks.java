@@ -26,7 +26,7 @@ final class FinalChecks {
     private static final Duration STATUS_WAIT = Duration.ofSeconds(1);
     private static final long RETRY_MILLIS = 200;
     private static final String NOT_READ = "not everything could be read back";
-private static final String NOT_COMPARED = "the nodes did not reach one index";
+    private static final String NOT_COMPARED = "the nodes did not reach one index";
 
     /** The log has the reason. */
     private static final Findings ABORTED = new Findings("", Map.of(), "");

@@ -34,7 +34,7 @@ public final class TypedCall<Q, R> {
         return !answered() || Objects.deepEquals(expected, reply());
     }
 
-    /** Null if the machine returned null. Throws {@link IllegalStateException} unless the call was {@link #answered}. */
+    /** Null if the machine returned null. Throws {@link IllegalStateException} unless it was {@link #answered}. */
     public R reply() {
         if (!answered()) {
             throw new IllegalStateException(

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The workload of a typed state machine, which the nodes host as the group {@code machine}. Without a {@linkplain
- * #checkedBy model}, a run compares only the members' states. The newest 1,000 distinct queries are repeated at the end.
- * Built once, then run: docs/understand/jepsen.md has an example.
+ * #checkedBy model}, a run compares only the members' states. The newest 1,000 distinct queries are repeated at the
+ * end. Built once, then run: docs/understand/jepsen.md has an example.
  *
  * @param <Q> the machine's commands and queries
  * @param <R> its replies
@@ -37,7 +37,7 @@ public final class TypedWorkload<Q, R> implements ClusterWorkload {
     /**
      * For requests that implement {@link Command.Returning} or {@link Query.Returning}.
      *
-     * @param machine a class with a constructor without parameters; otherwise {@link IllegalArgumentException} is thrown
+     * @param machine a class with a constructor without parameters, or {@link IllegalArgumentException} is thrown
      * @param requests generates the next request. One thread at a time calls it, so it may keep earlier ones to repeat
      */
     public static <Q, R> TypedWorkload<Q, R> of(
@@ -72,8 +72,8 @@ public final class TypedWorkload<Q, R> implements ClusterWorkload {
      *
      * @param initial the model's first state. States are immutable, with equals and hashCode by value
      * @param step returns the state after a call. If the reply is impossible in that state, it returns null or fails an
-     *     assertion. It must be pure, because the checker tries many orders, on several threads. It does not get refused
-     *     calls, those in which the machine threw, or queries without an answer
+     *     assertion. It must be pure, because the checker tries many orders, on several threads. It does not get
+     *     refused calls, those in which the machine threw, or queries without an answer
      */
     public <S> TypedWorkload<Q, R> checkedBy(S initial, BiFunction<S, TypedCall<Q, R>, @Nullable S> step) {
         return checkedBy(initial, step, request -> "");

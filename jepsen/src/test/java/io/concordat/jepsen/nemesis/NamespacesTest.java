@@ -25,6 +25,11 @@ class NamespacesTest {
         try (Namespaces spaces = Namespaces.make(3, port);
                 ServerSocket second = listen(spaces, 2);
                 ServerSocket third = listen(spaces, 3)) {
+            List<String> mounts = new ArrayList<>(spaces.inside(1));
+            mounts.addAll(List.of("readlink", "/proc/self/ns/mnt"));
+            assertThat(HostCapabilities.run(mounts))
+                    .as("a node shares the run's mounts, or it would hold on to disks whose power was cut")
+                    .isEqualTo(HostCapabilities.run("readlink", "/proc/self/ns/mnt"));
             connect(spaces, second);
             spaces.cut(1, 2);
             spaces.cut(1, 2);
