@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Hash;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.disk.SnapshotFolder;
@@ -62,7 +61,7 @@ class SnapshotFilesTest {
                 event -> taken.add(((Event.SnapshotReady) event).mark()));
         taking.take(
                 new FrozenGroup(6, 0, state.freeze(), null),
-                new WriteJob.Metadata(1, Hash.ZERO, StoredNode.GENESIS, Pace.NONE));
+                new WriteJob.Metadata(1, node.tail.hash(), StoredNode.GENESIS, Pace.NONE));
         while (taken.isEmpty()) {
             node.loop.advance(1_000_000_000L);
         }

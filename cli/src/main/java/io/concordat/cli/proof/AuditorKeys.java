@@ -2,7 +2,7 @@ package io.concordat.cli.proof;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
-import io.concordat.change.internal.KnownEpochs;
+import io.concordat.change.internal.TrustedEpochs;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.EpochsFile;
@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** What the auditor trusts: a {@code cluster.toml}, and the file {@code epochs} beside it. */
-record AuditorKeys(ClusterFile first, KnownEpochs epochs) {
+record AuditorKeys(ClusterFile first, TrustedEpochs epochs) {
     static AuditorKeys read(Path file) {
         ClusterFile first = ClusterFile.read(file);
         return new AuditorKeys(
                 first,
-                new KnownEpochs(EpochsFile.readAsClient(file.toAbsolutePath().resolveSibling(""), first)));
+                new TrustedEpochs(EpochsFile.readAsClient(file.toAbsolutePath().resolveSibling(""), first)));
     }
 
     /** Whether another copy of epoch 0 would execute and name commands alike. No quorum signs that epoch. */

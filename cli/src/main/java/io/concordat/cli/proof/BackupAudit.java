@@ -2,7 +2,7 @@ package io.concordat.cli.proof;
 
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.KnownEpochs;
+import io.concordat.change.internal.TrustedEpochs;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.proof.Unproved.Part;
 import io.concordat.engine.internal.snapshot.Manifest;
@@ -20,7 +20,7 @@ final class BackupAudit {
     static Unproved of(BackupFile backup, @Nullable AuditorKeys keys) throws IOException {
         Unproved unproved = new Unproved();
         EpochHistory carried = backup.head().history();
-        KnownEpochs known = new KnownEpochs(carried);
+        TrustedEpochs known = new TrustedEpochs(carried);
         if (keys == null) {
             unproved.add(Part.KEYS, "members and epochs");
         } else {
@@ -53,8 +53,7 @@ final class BackupAudit {
                             ErrorCode.VERIFICATION_FAILED,
                             backup.name() + ": " + error,
                             "a backup of the cluster that cluster.toml and epochs describe")
-                    .next(
-                            "A restore or a recovery creates another cluster, so check an older backup with the old files.");
+                    .next("A restore or a recovery creates another cluster, so older backups need the old files.");
         }
     }
 }

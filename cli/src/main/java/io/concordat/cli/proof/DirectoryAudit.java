@@ -4,7 +4,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochSettings;
-import io.concordat.change.internal.KnownEpochs;
+import io.concordat.change.internal.TrustedEpochs;
 import io.concordat.cli.proof.Unproved.Part;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
@@ -64,7 +64,7 @@ final class DirectoryAudit {
     private final AuditorKeys keys;
     private final Set<String> signedSnapshots = new HashSet<>();
     /** The auditor's epochs, continued by those of the directory. */
-    private KnownEpochs known;
+    private TrustedEpochs known;
 
     /** Without a {@code keyFile}, the directory is checked against its own. */
     DirectoryAudit(Path home, @Nullable Path keyFile) throws IOException {
@@ -98,7 +98,7 @@ final class DirectoryAudit {
     private static AuditorKeys ownKeys(Path home, @Nullable LocalCluster alone) {
         ClusterFile own =
                 alone == null ? ClusterFile.read(home.resolve(ClusterFile.NAME)) : alone.file("raft", Settings.NONE);
-        return new AuditorKeys(own, new KnownEpochs(own.history()));
+        return new AuditorKeys(own, new TrustedEpochs(own.history()));
     }
 
     private List<Integer> firstGroups() {

@@ -13,7 +13,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.KnownEpochs;
+import io.concordat.change.internal.TrustedEpochs;
 import io.concordat.cli.CommandFailed;
 import io.concordat.crypto.Verifier.CachingVerifier;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
@@ -60,12 +60,12 @@ final class ProofFile {
 
     private final ClusterFile cluster;
     private final EpochProofs known;
-    private final KnownEpochs epochs;
+    private final TrustedEpochs epochs;
     private final boolean json;
 
     private ProofFile(EpochProofs known, boolean json) {
         this.json = json;
-        this.epochs = new KnownEpochs(known.history());
+        this.epochs = new TrustedEpochs(known.history());
         this.cluster = known.first();
         this.known = known;
     }

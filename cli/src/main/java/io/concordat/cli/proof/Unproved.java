@@ -1,6 +1,6 @@
 package io.concordat.cli.proof;
 
-import io.concordat.change.internal.KnownEpochs;
+import io.concordat.change.internal.TrustedEpochs;
 import io.concordat.node.Json;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -48,7 +48,7 @@ final class Unproved {
         parts.computeIfAbsent(part, first -> new LinkedHashSet<>()).add(item);
     }
 
-    void addIfLater(KnownEpochs trusted, long epoch) {
+    void addIfLater(TrustedEpochs trusted, long epoch) {
         if (epoch > trusted.history().epoch()) {
             add(Part.LATER_EPOCHS, "after epoch " + trusted.history().epoch());
         }

@@ -185,13 +185,15 @@ public final class VerifyCommand extends ResultCommand {
                         ErrorCode.VERIFICATION_FAILED,
                         first.file() + " offset " + first.offset() + record + ": " + first.message(),
                         "the bytes that were written")
-                .next(
-                        audit.mismatches.stream().allMatch(each -> each.file().startsWith("history/"))
-                                ? "Only the history is damaged, and the member runs without it. Move that file out of data/history,"
-                                        + " and read its commands at another member."
-                                : (keys == null
-                                                ? ""
-                                                : "Check that --keys and the epochs beside it are those of this cluster. ")
-                                        + Advice.FETCH_AGAIN);
+                .next(advice(audit.mismatches));
+    }
+
+    private String advice(List<Mismatch> mismatches) {
+        if (mismatches.stream().allMatch(each -> each.file().startsWith("history/"))) {
+            return "Only the history is damaged, and the member runs without it. Move that file out of data/history,"
+                    + " and read its commands at another member.";
+        }
+        return (keys == null ? "" : "Check that --keys and the epochs beside it are those of this cluster. ")
+                + Advice.FETCH_AGAIN;
     }
 }

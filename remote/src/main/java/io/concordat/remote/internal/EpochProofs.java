@@ -6,7 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
-import io.concordat.change.internal.KnownEpochs;
+import io.concordat.change.internal.TrustedEpochs;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.crypto.Verifier;
@@ -81,7 +81,7 @@ public record EpochProofs(
      */
     public EpochProofs provedBy(Bytes certificates) throws MalformedException {
         EpochHistory carried = first.history().extend(ByteReader.all(certificates, EpochUpdate::decode), verifier);
-        String contradiction = new KnownEpochs(history).contradiction(carried);
+        String contradiction = new TrustedEpochs(history).contradiction(carried);
         if (contradiction != null) {
             throw new MalformedException(contradiction);
         }

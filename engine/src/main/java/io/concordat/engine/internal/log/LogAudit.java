@@ -9,7 +9,7 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Handover;
-import io.concordat.change.internal.KnownEpochs;
+import io.concordat.change.internal.TrustedEpochs;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
@@ -98,7 +98,7 @@ public final class LogAudit {
                 return unbegun(group, slots);
             }
             history = log.history();
-            mustFit(log, new KnownEpochs(epochs.known()).extendedBy(deciding));
+            mustFit(log, new TrustedEpochs(epochs.known()).extendedBy(deciding));
             if (history.epoch() > 0) {
                 return inLaterEpoch(log, slots, new EpochAudit(log.history(), terms, epochs.protocols()));
             }
@@ -140,12 +140,15 @@ public final class LogAudit {
         EpochHistory found =
                 Objects.requireNonNull(EpochRecords.load(disk, epochs.known().upTo(0), terms.verifier()));
         mustHold(
-                0, RecordKind.EXECUTION_RULES, 2 * found.epoch(), new KnownEpochs(epochs.known()).contradiction(found));
+                0,
+                RecordKind.EXECUTION_RULES,
+                2 * found.epoch(),
+                new TrustedEpochs(epochs.known()).contradiction(found));
         return found;
     }
 
     /** Ties the epochs of a log, and the configurations by which it is executed, to the known ones. */
-    private static void mustFit(StoredLog log, KnownEpochs known) throws StorageException {
+    private static void mustFit(StoredLog log, TrustedEpochs known) throws StorageException {
         EpochHistory history = log.history();
         int group = history.group();
         mustHold(group, RecordKind.EXECUTION_RULES, 2 * history.epoch(), known.contradiction(history));

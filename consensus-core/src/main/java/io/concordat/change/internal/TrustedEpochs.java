@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param history of group 0. It shows which epochs of other groups have ended, but not at which index
  */
-public record KnownEpochs(EpochHistory history) {
+public record TrustedEpochs(EpochHistory history) {
     /** Why the epochs of a group cannot be those of this cluster; null if they agree as far as both reach. */
     public @Nullable String contradiction(EpochHistory found) {
         if (!found.cluster().equals(history.cluster())) {
@@ -53,8 +53,8 @@ public record KnownEpochs(EpochHistory history) {
     }
 
     /** These epochs, or {@code more} if that reaches further. It must not contradict them. */
-    public KnownEpochs extendedBy(EpochHistory more) {
-        return more.epoch() > history.epoch() ? new KnownEpochs(more) : this;
+    public TrustedEpochs extendedBy(EpochHistory more) {
+        return more.epoch() > history.epoch() ? new TrustedEpochs(more) : this;
     }
 
     public boolean hasEnded(int group, long epoch) {
