@@ -30,15 +30,6 @@ booked() { sed -n 's/^reply //p' "$STATE/$1"-*.out | sort -u | sort -n; }
 heard() { sed -n 's/^heard //p' "${OUTPUTS[$1]}"; }
 balance() { for node in 1 2 3; do result $node; done | json_all balance | sort -n | tail -n 1; }
 
-# reaches COUNT COMMAND...: waits until the command prints so many lines
-reaches() {
-  local deadline=$((SECONDS + 180))
-  until [ "$("${@:2}" | wc -l)" -ge "$1" ]; do
-    [ $SECONDS -lt $deadline ] && all_run || { say "'${*:2}' has not reached $1 lines"; return 1; }
-    sleep 0.5
-  done
-}
-
 "$CONCORDAT" init "$WORK/old" --group payments --base-port "$BASE" > /dev/null || exit 1
 send_up_to 1000000
 receiver 1

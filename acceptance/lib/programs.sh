@@ -34,3 +34,12 @@ result() {
     sleep 0.2
   done
 }
+
+# reaches COUNT COMMAND...: waits until the command prints so many lines
+reaches() {
+  local deadline=$((SECONDS + 180))
+  until [ "$("${@:2}" | wc -l)" -ge "$1" ]; do
+    [ $SECONDS -lt $deadline ] && all_run || { say "'${*:2}' has not reached $1 lines"; return 1; }
+    sleep 0.5
+  done
+}

@@ -103,7 +103,7 @@ class MovingLedgerTest {
         synchronized (log) {
             List<String> found = log.list.stream()
                     .map(ILoggingEvent::getFormattedMessage)
-                    .filter(line -> line.contains("stay behind"))
+                    .filter(line -> line.contains("in the heap"))
                     .toList();
             log.list.clear();
             return found;
@@ -126,7 +126,9 @@ class MovingLedgerTest {
             cluster.upgrade();
             assertThat(ledger.call(new Add("a999", 1)).get()).isEqualTo(1_000);
             assertThat(takeWarnings())
-                    .anyMatch(line -> line.contains("2500 entries of 'balances'"))
+                    .anyMatch(line -> line.contains("proposed version opens 'balances'") && line.contains("onDisk"))
+.anyMatch(line -> line.contains("2500 entries of 'balances'") && line.contains("reconcile"))
+.noneMatch(line -> line.contains("stay behind") && line.contains("onDisk"))
                     .anyMatch(line -> line.contains("begins empty, and 1 entries"));
             assertThat(ledger.call(new Move()).get()).isEqualTo(1_499);
             cluster.stop(1);
@@ -146,6 +148,35 @@ class MovingLedgerTest {
                     .hasSize(2_500)
                     .filteredOn(entry -> !entry.getKey().equals("a" + entry.getValue()))
                     .containsExactly(Map.entry("a999", 1_000L));
+        }
+    }
+
+    @Test
+    void theWarningsNameRequestIdsAndOutboxesInWords() throws Exception {
+        try (RocksDbStore store = new RocksDbStore(home);
+                TestCluster cluster = TestCluster.raft(1).set("client.timeout", "120s").host("ledger", Payments::new).start()) {
+            cluster.group("ledger", Payments.CODEC).call(new Payments.Request.Transfer("t", Payments.WORLD, "ann", 1, "")).get();
+            cluster.deploy("ledger", List.of(Payments::new, () -> new FirstVersion() {
+                @Override
+                public String version() {
+                    return "2";
+                }
+
+                @Override
+                public DurableStore durableStore() {
+                    return store;
+                }
+
+                @Override
+                public void open(KeyedState state) {
+                    new Payments().open(store.state());
+                }
+            }));
+            cluster.upgrade();
+            assertThat(takeWarnings())
+                    .anyMatch(line -> line.contains("the request ids 'ids'"))
+                    .anyMatch(line -> line.contains("opens the outbox 'notices'"))
+                    .noneMatch(line -> line.contains("the scope"));
         }
     }
 

@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.concordat.change.Configuration;
+import java.util.function.Consumer;
+import java.time.Duration;
+import io.concordat.api.KeyRange;
+import io.concordat.node.RocksDbStores;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Import;
 import io.concordat.api.Command;
 import io.concordat.api.Node;
 import io.concordat.api.TypedGroup;
@@ -54,6 +61,31 @@ class ApplicationStartTest {
             assertThat(advised.queryStale(new Sum.Add(0), advised.position()).join())
                     .isEqualTo(1);
             assertThatThrownBy(() -> node.group("injected")).hasMessageContaining("no group");
+        }
+    }
+
+    @Test
+    void aProxiedMachineMovesToDiskAndContinuesThereAfterARestart(@TempDir Path home) {
+        String[] single = {"--concordat.member.mode=single", "--concordat.member.directory=" + home.resolve("node"), "--stores=" + home.resolve("stores")};
+        try (var context = start(InHeap.class, single)) {
+            assertThat(Sum.add(context.getBean(Node.class), "sum", 1)).isEqualTo(1);
+        }
+        for (int expected = 2; expected <= 3; expected++) {
+            try (var context = start(OnDisk.class, single)) {
+                Node node = context.getBean(Node.class);
+                CompletableFuture<Boolean> upgraded = new CompletableFuture<>();
+                Consumer<Configuration> check = now -> {
+                    if (now.group("sum").orElseThrow().versions().contains("1+disk")) {
+                        upgraded.complete(true);
+                    }
+                };
+                node.onConfigurationChange(check);
+                check.accept(node.configuration());
+                assertThat(upgraded).succeedsWithin(Duration.ofMinutes(1));
+                assertThat(Sum.add(node, "sum", 1)).isEqualTo(expected);
+                assertThat(context.getBean(RocksDbStores.class).of("sum").state().count(KeyRange.all())).isEqualTo(1);
+                assertThatThrownBy(() -> node.group("source")).hasMessageContaining("no group");
+            }
         }
     }
 
@@ -172,6 +204,32 @@ class ApplicationStartTest {
         @Bean
         HostedMachine fromBean(@Qualifier("injected") Sum sum) {
             return new HostedMachine("renamed", () -> sum);
+        }
+    }
+
+    static final class InHeap {
+        @Bean
+        HostedMachine inHeap() {
+            return new HostedMachine("sum", Sum::new);
+        }
+    }
+
+    @Import(InHeap.class)
+    static final class OnDisk {
+        @Bean
+        RocksDbStores stores(@Value("${stores}") String directory) {
+            return new RocksDbStores(Path.of(directory));
+        }
+
+        @Bean
+        @Scope("prototype")
+        Sum source() {
+            return new Machines().advised();
+        }
+
+        @Bean
+        HostedMachine onDisk(RocksDbStores stores, ObjectProvider<Sum> sums) {
+            return new HostedMachine("sum", stores.onDisk("sum", sums::getObject));
         }
     }
 

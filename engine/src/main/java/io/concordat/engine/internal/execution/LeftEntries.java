@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.execution;
 
+import java.util.List;
 import io.concordat.api.KeyRange;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
@@ -13,6 +14,7 @@ final class LeftEntries {
     private static final String CURE = " Unless the machine reads both places, reconcile them with what it has written"
             + " since: see " + BY_HAND + ".";
 
+    private static final Bytes ALL_OUTBOXES = Bytes.wrap(new byte[] {(byte) 128, 'm'});
     private static final Map<Character, String> PARTS = Map.of(
             'r', "the request ids",
             'q', "the expiry queue of the request ids",
@@ -29,7 +31,7 @@ final class LeftEntries {
      */
     static void warn(MachineCalls calls, View keyed, SortedSet<Bytes> scopes, boolean storeIsNew) {
         long others = storeIsNew ? keyed.count(KeyRange.all()) : 0;
-        for (Bytes scope : scopes) {
+        for (Bytes scope : named(scopes)) {
             long left = keyed.count(KeyRange.prefix(scope));
             others -= left;
             if (left > 0) {
@@ -46,7 +48,7 @@ final class LeftEntries {
 
     /** Called in the trial of a group's first version with a store. */
     static void warnBeforeUpgrade(MachineCalls calls, View keyed, SortedSet<Bytes> scopes) {
-        for (Bytes scope : scopes) {
+        for (Bytes scope : named(scopes)) {
             long left = keyed.count(KeyRange.prefix(scope));
             if (left > 0) {
                 calls.warn("The proposed version opens " + name(scope) + " in its durable store, and would leave "
@@ -57,11 +59,16 @@ final class LeftEntries {
         }
     }
 
+    /** An outbox opens the scope of all outboxes too, which would count its messages twice. */
+    private static List<Bytes> named(SortedSet<Bytes> scopes) {
+        return scopes.stream().filter(scope -> !scope.equals(ALL_OUTBOXES)).toList();
+    }
+
     /** The scopes of maps and timers are a length and a name. {@code PartScope} puts two bytes before these. */
     private static String name(Bytes scope) {
         String part = scope.length() > 1 && scope.get(0) == (byte) 128 ? PARTS.get((char) scope.get(1)) : null;
         if (part != null) {
-            return scope.length() == 2 ? part : part + " " + name(scope.slice(2, scope.length() - 2));
+            return part + " " + name(scope.slice(2, scope.length() - 2));
         }
         return scope.length() > 1 && (scope.get(0) & 0x7f) == scope.length() - 1
                 ? (scope.get(0) < 0 ? "the timers '" : "'")

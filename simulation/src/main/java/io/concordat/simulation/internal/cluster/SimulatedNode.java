@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.cluster;
 
+import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.api.Condition;
 import io.concordat.api.Outcome;
 import io.concordat.batch.GroupContext;
@@ -149,6 +150,12 @@ public final class SimulatedNode {
         return ofGroup != null && ofGroup.newest().get().durableStore() instanceof SimulatedKeyedStore store
                 ? Optional.of(store)
                 : Optional.empty();
+    }
+
+    /** That store, if the newest machine is hosted on disk. */
+    public Optional<SimulatedKeyedStore> storeOnDisk() {
+        MemberMachines ofGroup = machines.get(SimulatedWorld.GROUP);
+        return ofGroup != null && ofGroup.newest().get() instanceof MachineOnDisk ? keyedStore() : Optional.empty();
     }
 
     public ReplicaMonitor monitor(int group) {

@@ -369,6 +369,7 @@ public final class FaultInjector {
                 storage.replace(node);
             }
             node.disk.faults().heal();
+            node.storeOnDisk().ifPresent(store -> store.runLow(false));
             context.restart(node, 1, 300);
         }
     }

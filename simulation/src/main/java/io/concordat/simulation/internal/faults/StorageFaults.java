@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.faults;
 
+import java.util.function.Consumer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
@@ -67,8 +68,10 @@ final class StorageFaults {
                 context.later(500, 3_000, () -> faults.full = false);
             }
             case LOW_DISK -> {
-                faults.low = true;
-                context.later(500, 8_000, () -> faults.low = false);
+                SimulatedKeyedStore store = node.storeOnDisk().orElse(null);
+                Consumer<Boolean> low = store != null && random.chance(0.5) ? store::runLow : on -> faults.low = on;
+                low.accept(true);
+                context.later(500, 8_000, () -> low.accept(false));
             }
             case FAILED_SYNC -> {
                 node.expectFailure();

@@ -19,6 +19,12 @@ final class MemoryDatabase implements StoreDatabase {
     private final TreeMap<Bytes, Bytes> entries = new TreeMap<>();
     private final TreeMap<Integer, Bytes> journal = new TreeMap<>();
     boolean failsWrites;
+    volatile boolean lowOnSpace;
+
+    @Override
+    public long spareBytes() {
+        return lowOnSpace ? -1 : Long.MAX_VALUE;
+    }
 
     @Override
     public @Nullable Bytes get(Bytes key) {

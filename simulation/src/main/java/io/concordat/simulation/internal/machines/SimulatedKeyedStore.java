@@ -25,6 +25,11 @@ public final class SimulatedKeyedStore implements KeyedStore {
         working.failsWrites = failing;
     }
 
+    /** Only a machine that is hosted on disk notices it. A restart ends the fault too. */
+    public void runLow(boolean low) {
+        working.lowOnSpace = low;
+    }
+
     private Saved saved(String checkpoint) throws IOException {
         Saved saved = checkpoints.get(checkpoint);
         if (saved == null) {
