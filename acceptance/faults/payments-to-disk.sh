@@ -33,7 +33,10 @@ receiver() {
 booked() { sed -n 's/^reply //p' "$STATE/$1"-*.out | sort -u | sort -n; }
 unmoved() { sed -n 's/^unmoved //p' "${OUTPUTS[$1]}"; }
 moving() { unmoved "$1" | grep '^[1-9]' | uniq; }
-status() { "$CONCORDAT" status --cluster "$WORK/$1" -o json | jq -es "map(select(.group == \"payments\")) | $2"; }
+equal_states() {
+  "$CONCORDAT" status --cluster "$WORK/$1" --timeout 1m -o json | tee "$STATE/$1.status" \
+    | jq -es 'map(select(.group == "payments") | .stateHash // empty) | length == 3 and (unique | length == 1)'
+}
 
 # ends CLUSTER: waits for the end of the move and for the last notice
 ends() {
@@ -41,7 +44,7 @@ ends() {
   reaches 1 grep -x "$(booked "$1" | tail -n 1)" "$STATE/$1.kept"
   expect "$1: each transfer of release 0.10 gets its first reply" cmp <(booked "$1" | grep ' old') <(booked heap)
   expect "$1: no id has two numbers" test -z "$(booked "$1" | cut -d' ' -f2 | sort | uniq -d)"
-  expect "$1: the states are equal" status "$1" 'map(.stateHash // empty) | length == 3 and (unique | length == 1)'
+  expect "$1: the states are equal" equal_states "$1"
   expect "$1: the log reports the end of the move" grep -q "all entries have moved" "$STATE/$1"-*
   kill_programs 1 2 3 receiver
 }
@@ -62,7 +65,7 @@ reaches 3 moving 1 || exit 1
 entries=$(moving 1 | head -n 1)
 "$CONCORDAT" backup "$WORK/backup" --cluster "$WORK/first" --timeout 1m > /dev/null || exit 1
 receiver first
-leader=$(status first 'map(select(.role == "leader")) | max_by(.term).node') || exit 1
+leader=$(sed -n 's/^leader \([1-3]\)$/\1/p' "${OUTPUTS[1]}" | tail -n 1)
 kill_programs "$leader"
 at_kill=$(unmoved "$leader" | tail -n 1)
 expect "the leader is killed during the move" test "$at_kill" -gt 0

@@ -21,6 +21,7 @@ import io.concordat.api.StateMap;
 import io.concordat.api.TypedGroup;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.node.RocksDbStore;
 import io.concordat.node.RocksDbStores;
 import io.concordat.node.TestCluster;
 import io.concordat.records.RecordCodec;
@@ -127,8 +128,8 @@ class MovingLedgerTest {
             assertThat(ledger.call(new Add("a999", 1)).get()).isEqualTo(1_000);
             assertThat(takeWarnings())
                     .anyMatch(line -> line.contains("proposed version opens 'balances'") && line.contains("onDisk"))
-.anyMatch(line -> line.contains("2500 entries of 'balances'") && line.contains("reconcile"))
-.noneMatch(line -> line.contains("stay behind") && line.contains("onDisk"))
+                    .anyMatch(line -> line.contains("2500 entries of 'balances'") && line.contains("reconcile"))
+                    .noneMatch(line -> line.contains("stay behind") && line.contains("onDisk"))
                     .anyMatch(line -> line.contains("begins empty, and 1 entries"));
             assertThat(ledger.call(new Move()).get()).isEqualTo(1_499);
             cluster.stop(1);
@@ -154,8 +155,13 @@ class MovingLedgerTest {
     @Test
     void theWarningsNameRequestIdsAndOutboxesInWords() throws Exception {
         try (RocksDbStore store = new RocksDbStore(home);
-                TestCluster cluster = TestCluster.raft(1).set("client.timeout", "120s").host("ledger", Payments::new).start()) {
-            cluster.group("ledger", Payments.CODEC).call(new Payments.Request.Transfer("t", Payments.WORLD, "ann", 1, "")).get();
+                TestCluster cluster = TestCluster.raft(1)
+                        .set("client.timeout", "120s")
+                        .host("ledger", Payments::new)
+                        .start()) {
+            cluster.group("ledger", Payments.CODEC)
+                    .call(new Payments.Request.Transfer("t", Payments.WORLD, "ann", 1, ""))
+                    .get();
             cluster.deploy("ledger", List.of(Payments::new, () -> new FirstVersion() {
                 @Override
                 public String version() {

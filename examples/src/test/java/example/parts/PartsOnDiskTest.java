@@ -1,15 +1,26 @@
 package example.parts;
 
-import io.concordat.files.ConfigRefused;
-import java.util.concurrent.atomic.AtomicLong;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import example.parts.Orders.Place;
+import example.parts.Orders.Remind;
+import example.parts.Orders.Reply;
+import example.parts.Orders.Request;
+import example.parts.Orders.Sent;
+import example.parts.Orders.Unsent;
 import io.concordat.Concordat;
+import io.concordat.api.Changes;
+import io.concordat.api.Command;
 import io.concordat.api.Group;
 import io.concordat.api.KeyedState;
+import io.concordat.api.Node;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.TypedGroup;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.MachineVersions;
+import io.concordat.files.ConfigRefused;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.ClusterRecovery;
 import io.concordat.node.ClusterRestore;
@@ -19,8 +30,10 @@ import io.concordat.node.TestCluster;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.runtime.internal.MachineOnDisk;
+import io.concordat.simulation.internal.machines.SimulatedKeyedStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -32,6 +45,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -46,19 +60,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import example.parts.Orders.Place;
-import example.parts.Orders.Remind;
-import example.parts.Orders.Reply;
-import example.parts.Orders.Request;
-import example.parts.Orders.Sent;
-import example.parts.Orders.Unsent;
-import io.concordat.api.Node;
-import io.concordat.api.Changes;
-import io.concordat.api.Command;
-import io.concordat.simulation.internal.machines.SimulatedKeyedStore;
-import java.lang.reflect.Proxy;
 
 /** Request ids, an outbox and timers move to disk at real members. */
 @Tag("slow")
@@ -86,7 +87,8 @@ class PartsOnDiskTest {
             return (StateMachine) Proxy.newProxyInstance(
                     StateMachine.class.getClassLoader(),
                     new Class<?>[] {StateMachine.class},
-                    (proxy, method, arguments) -> method.getName().equals("nextDeadline") && isHalf(machine.metrics().getOrDefault("disk.unmoved", 0L))
+                    (proxy, method, arguments) -> method.getName().equals("nextDeadline")
+                                    && isHalf(machine.metrics().getOrDefault("disk.unmoved", 0L))
                             ? Long.MAX_VALUE
                             : method.invoke(machine, arguments));
         };
@@ -119,13 +121,19 @@ class PartsOnDiskTest {
     }
 
     private static void placeAll(TypedGroup<Request, Reply> orders) {
-        List<CompletableFuture<Reply>> replies = IntStream.rangeClosed(1, ORDERS).mapToObj(i -> orders.submit(new Place("id" + i, i))).toList();
-        assertThat(replies).extracting(reply -> reply.join().count()).isEqualTo(LongStream.rangeClosed(1, ORDERS).boxed().toList());
+        List<CompletableFuture<Reply>> replies = IntStream.rangeClosed(1, ORDERS)
+                .mapToObj(i -> orders.submit(new Place("id" + i, i)))
+                .toList();
+        assertThat(replies)
+                .extracting(reply -> reply.join().count())
+                .isEqualTo(LongStream.rangeClosed(1, ORDERS).boxed().toList());
     }
 
     private static void assertWhole(TypedGroup<Request, Reply> orders) throws Exception {
         placeAll(orders);
-        assertThat(orders.query(new Unsent()).get().messages()).hasSize(ORDERS).allSatisfy((number, text) -> assertThat(text).hasSize(number.intValue()));
+        assertThat(orders.query(new Unsent()).get().messages())
+                .hasSize(ORDERS)
+                .allSatisfy((number, text) -> assertThat(text).hasSize(number.intValue()));
     }
 
     @ParameterizedTest
@@ -137,29 +145,40 @@ class PartsOnDiskTest {
             try (TestCluster cluster = members.set("limits.state-bytes", "1MiB")
                     .hostPerMember(GROUP, member -> new MachineVersions(List.of(Orders::new, paused.apply(member))))
                     .start()) {
-                TypedGroup<Request, Reply> orders = cluster.group(GROUP, Orders.CODEC).within(PATIENCE);
+                TypedGroup<Request, Reply> orders =
+                        cluster.group(GROUP, Orders.CODEC).within(PATIENCE);
                 fill(orders);
                 AtomicLong placed = new AtomicLong(ORDERS);
-                Callable<Reply> large = () -> orders.submit(new Place("large" + placed, 128 << 10)).get();
+                Callable<Reply> large = () ->
+                        orders.submit(new Place("large" + placed, 128 << 10)).get();
                 assertThatThrownBy(() -> {
-                    while (true) {
-                        placed.set(large.call().count());
-                    }
-                }).hasMessageContaining("STATE_FULL");
+                            while (true) {
+                                placed.set(large.call().count());
+                            }
+                        })
+                        .hasMessageContaining("STATE_FULL");
 
                 cluster.upgrade();
                 await(() -> isHalf(unmoved(cluster.node(1))));
                 int learner = cluster.addLearner();
                 await(() -> isHalf(unmoved(cluster.node(learner))));
-                assertThatThrownBy(() -> orders.submit(new Place("bad", -1)).get()).hasMessageContaining("FAILED");
+                assertThatThrownBy(() -> orders.submit(new Place("bad", -1)).get())
+                        .hasMessageContaining("FAILED");
                 assertWhole(orders);
                 assertThat(large.call().count()).isEqualTo(placed.incrementAndGet());
 
                 for (int member : cluster.members()) {
-                    cluster.deploy(member, GROUP, List.of(Orders::new, paused.apply(member), stores.onDisk("m" + member, PartsOnDiskTest::second)));
+                    cluster.deploy(
+                            member,
+                            GROUP,
+                            List.of(
+                                    Orders::new,
+                                    paused.apply(member),
+                                    stores.onDisk("m" + member, PartsOnDiskTest::second)));
                     await(cluster.node(member)::ready);
                 }
-                assertThat(cluster.upgrade().group(GROUP).orElseThrow().versions()).containsExactly("2+disk");
+                assertThat(cluster.upgrade().group(GROUP).orElseThrow().versions())
+                        .containsExactly("2+disk");
                 for (int member : cluster.members()) {
                     await(() -> unmoved(cluster.node(member)) == 0);
                 }
@@ -174,7 +193,9 @@ class PartsOnDiskTest {
     @Test
     void listenersHearOfNoStepAndTheFileOfFormatsStaysTheSame() throws Exception {
         try (RocksDbStores stores = new RocksDbStores(home.resolve("stores"));
-                TestCluster cluster = TestCluster.raft(1).host(GROUP, new MachineVersions(List.of(Orders::new, stores.onDisk(GROUP, Orders::new)))).start()) {
+                TestCluster cluster = TestCluster.raft(1)
+                        .host(GROUP, new MachineVersions(List.of(Orders::new, stores.onDisk(GROUP, Orders::new))))
+                        .start()) {
             Node node = cluster.node(1);
             fill(orders(node));
             Path formats = home.resolve("formats");
@@ -207,17 +228,25 @@ class PartsOnDiskTest {
     @Test
     void aGroupRefusesCommandsWhileItsStoreIsLowOnSpaceAndOtherGroupsContinue() throws Exception {
         SimulatedKeyedStore store = new SimulatedKeyedStore();
-        try (TestCluster cluster = TestCluster.raft(1).host(GROUP, () -> new MachineOnDisk(GROUP, new Orders(), () -> store)).host("other", Orders::new).start()) {
+        try (TestCluster cluster = TestCluster.raft(1)
+                .host(GROUP, () -> new MachineOnDisk(GROUP, new Orders(), () -> store))
+                .host("other", Orders::new)
+                .start()) {
             Node node = cluster.node(1);
             Callable<Boolean> low = () -> node.conditions().toString().contains("free space for the durable store");
             orders(node).submit(new Place("first", 1)).get();
             store.runLow(true);
             await(low);
             CompletableFuture<Reply> waiting = orders(node).submit(new Place("second", 1));
-            
+
             fill(node.group("other", Orders.CODEC).within(PATIENCE));
             assertThat(waiting).isNotDone();
- assertThat(cluster.group(GROUP, Orders.CODEC).within(PATIENCE).query(new Unsent()).get().messages()).hasSize(1);
+            assertThat(cluster.group(GROUP, Orders.CODEC)
+                            .within(PATIENCE)
+                            .query(new Unsent())
+                            .get()
+                            .messages())
+                    .hasSize(1);
 
             store.runLow(false);
             assertThat(waiting.get().count()).isEqualTo(2);
@@ -243,7 +272,11 @@ class PartsOnDiskTest {
                 await(() -> isHalf(unmoved(node)));
             }
             Path survivor = home.resolve("c/node-1");
-            assertThatThrownBy(() -> ClusterRecovery.of(survivor).host(GROUP, Orders::new).run()).isInstanceOfSatisfying(ConfigRefused.class, refusal -> assertThat(refusal.expected()).contains("RocksDbStores.onDisk"));
+            assertThatThrownBy(() -> ClusterRecovery.of(survivor)
+                            .host(GROUP, Orders::new)
+                            .run())
+                    .isInstanceOfSatisfying(ConfigRefused.class, refusal -> assertThat(refusal.expected())
+                            .contains("RocksDbStores.onDisk"));
             ClusterRecovery.of(survivor).host(GROUP, paused).run();
         }
         try (RocksDbStores stores = new RocksDbStores(home.resolve("recovered"));
@@ -288,7 +321,15 @@ class PartsOnDiskTest {
     }
 
     private void init() throws IOException {
-        new ClusterInit(home.resolve("c"), "raft", 1, List.of("127.0.0.1"), PortAllocator.freeRun(10), Map.of("groups", GROUP), false).write();
+        new ClusterInit(
+                        home.resolve("c"),
+                        "raft",
+                        1,
+                        List.of("127.0.0.1"),
+                        PortAllocator.freeRun(10),
+                        Map.of("groups", GROUP),
+                        false)
+                .write();
     }
 
     @Test
@@ -305,7 +346,10 @@ class PartsOnDiskTest {
             await(() -> unmoved(node) == 0);
             admin.saveSnapshots();
             notes.submit(Bytes.utf8("replaced")).get().orThrow();
-            awaitFilesWith(secret, files -> files.toString().contains("checkpoints") && files.toString().contains("snapshots"));
+            awaitFilesWith(
+                    secret,
+                    files -> files.toString().contains("checkpoints")
+                            && files.toString().contains("snapshots"));
 
             stores.of(GROUP).purge(PATIENCE);
             for (int i = 0; i < 2; i++) {
@@ -325,5 +369,4 @@ class PartsOnDiskTest {
             }
         });
     }
-
 }

@@ -48,7 +48,7 @@ public final class RocksDbStores implements Closeable {
      * <p>Their version ends in {@code +disk}. To move a deployed machine, host them after it, and upgrade. The entries
      * then move while the group serves, until the metric {@code disk.unmoved} is 0. There is no way back to the heap.
      *
-     * @param machines must make a new machine each time, which overrides neither {@code durableStore} nor {@code freeze}
+     * @param machines must make a new machine each time, with neither {@code durableStore} nor {@code freeze}
      */
     @SuppressWarnings("ReferenceEquality")
     public Supplier<StateMachine> onDisk(String group, Supplier<? extends StateMachine> machines) {

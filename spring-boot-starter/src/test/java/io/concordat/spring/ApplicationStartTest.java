@@ -4,22 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.concordat.change.Configuration;
-import java.util.function.Consumer;
-import java.time.Duration;
-import io.concordat.api.KeyRange;
-import io.concordat.node.RocksDbStores;
-import org.springframework.beans.factory.annotation.Value;
-import org.springframework.context.annotation.Import;
 import io.concordat.api.Command;
+import io.concordat.api.KeyRange;
 import io.concordat.api.Node;
 import io.concordat.api.TypedGroup;
+import io.concordat.change.Configuration;
+import io.concordat.node.RocksDbStores;
 import io.concordat.remote.ConcordatClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
@@ -40,6 +39,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
@@ -66,7 +66,11 @@ class ApplicationStartTest {
 
     @Test
     void aProxiedMachineMovesToDiskAndContinuesThereAfterARestart(@TempDir Path home) {
-        String[] single = {"--concordat.member.mode=single", "--concordat.member.directory=" + home.resolve("node"), "--stores=" + home.resolve("stores")};
+        String[] single = {
+            "--concordat.member.mode=single",
+            "--concordat.member.directory=" + home.resolve("node"),
+            "--stores=" + home.resolve("stores")
+        };
         try (var context = start(InHeap.class, single)) {
             assertThat(Sum.add(context.getBean(Node.class), "sum", 1)).isEqualTo(1);
         }
@@ -83,7 +87,11 @@ class ApplicationStartTest {
                 check.accept(node.configuration());
                 assertThat(upgraded).succeedsWithin(Duration.ofMinutes(1));
                 assertThat(Sum.add(node, "sum", 1)).isEqualTo(expected);
-                assertThat(context.getBean(RocksDbStores.class).of("sum").state().count(KeyRange.all())).isEqualTo(1);
+                assertThat(context.getBean(RocksDbStores.class)
+                                .of("sum")
+                                .state()
+                                .count(KeyRange.all()))
+                        .isEqualTo(1);
                 assertThatThrownBy(() -> node.group("source")).hasMessageContaining("no group");
             }
         }

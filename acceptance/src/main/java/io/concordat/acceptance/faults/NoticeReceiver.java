@@ -1,5 +1,7 @@
 package io.concordat.acceptance.faults;
 
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -9,6 +11,9 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Prints every notice that arrives, and appends it to a file if its number is above the last one there. */
 public final class NoticeReceiver {
@@ -27,13 +32,15 @@ public final class NoticeReceiver {
             while (true) {
                 try (Socket relay = server.accept()) {
                     relay.setSoTimeout(TIMEOUT_MILLIS);
-                    DataInputStream in = new DataInputStream(relay.getInputStream());
-                    long number = in.readLong();
-                    String line = number + " " + in.readUTF() + "\n";
-                    System.out.print(line);
-                    if (number > highest) {
-                        Files.writeString(kept, line, StandardOpenOption.APPEND);
-                        highest = number;
+                    DataInputStream in = new DataInputStream(new BufferedInputStream(relay.getInputStream()));
+                    for (int left = in.readInt(); left > 0; left--) {
+                        long number = in.readLong();
+                        String line = number + " " + in.readUTF() + "\n";
+                        System.out.print(line);
+                        if (number > highest) {
+                            Files.writeString(kept, line, StandardOpenOption.APPEND);
+                            highest = number;
+                        }
                     }
                     relay.getOutputStream().write(1);
                 } catch (IOException e) {
@@ -44,11 +51,19 @@ public final class NoticeReceiver {
     }
 
     static void send(int port, long number, String id) throws IOException {
+        send(port, new TreeMap<>(Map.of(number, id)));
+    }
+
+    static void send(int port, SortedMap<Long, String> ids) throws IOException {
         try (Socket receiver = new Socket(InetAddress.getLoopbackAddress(), port)) {
             receiver.setSoTimeout(TIMEOUT_MILLIS);
-            DataOutputStream out = new DataOutputStream(receiver.getOutputStream());
-            out.writeLong(number);
-            out.writeUTF(id);
+            DataOutputStream out = new DataOutputStream(new BufferedOutputStream(receiver.getOutputStream()));
+            out.writeInt(ids.size());
+            for (Map.Entry<Long, String> notice : ids.entrySet()) {
+                out.writeLong(notice.getKey());
+                out.writeUTF(notice.getValue());
+            }
+            out.flush();
             if (receiver.getInputStream().read() < 0) {
                 throw new IOException("the receiver has not confirmed the notice");
             }

@@ -1,14 +1,14 @@
 package io.concordat.acceptance.faults;
 
+import example.Payments;
 import io.concordat.Concordat;
+import io.concordat.api.Node;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import example.Payments;
-import io.concordat.api.Node;
 import java.util.concurrent.Future;
 
 /** A member with {@link Payments} in the heap. The first one fills the state. It must compile against release 0.10. */
@@ -19,7 +19,8 @@ public final class PaymentsFill {
 
     /** Takes the node's directory. */
     public static void main(String[] args) throws Exception {
-        Node node = Concordat.node(Path.of(args[0])).host("payments", Payments::new).start();
+        Node node =
+                Concordat.node(Path.of(args[0])).host("payments", Payments::new).start();
         Runtime.getRuntime().addShutdownHook(new Thread(node::close));
         if (node.id() == 1) {
             System.out.println("{\"booked\":" + transfer(node, "old", 1, Integer.MAX_VALUE) + "}");

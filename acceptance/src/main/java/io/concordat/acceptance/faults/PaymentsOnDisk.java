@@ -1,16 +1,18 @@
 package io.concordat.acceptance.faults;
 
+import example.Payments;
+import example.Payments.Request;
 import io.concordat.Concordat;
+import io.concordat.api.Node;
 import io.concordat.api.OutboxRelay;
 import io.concordat.node.RocksDbStores;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.records.RecordCodec;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
-import example.Payments;
-import example.Payments.Request;
-import io.concordat.api.Node;
 
 /**
  * The successor of {@link PaymentsFill}, which also hosts the machine on disk and relays its notices. Until the move is
@@ -31,7 +33,11 @@ public final class PaymentsOnDisk {
         int port = Integer.parseInt(args[1]);
         int old = Integer.parseInt(args[3]);
         OutboxRelay.of(Payments.CODEC, "notices", RecordCodec.of(Request.Transfer.class), Request.Sent::new)
-                .start(node, "payments", (number, transfer) -> NoticeReceiver.send(port, number, transfer.id()));
+                .start(node, "payments", 200, batch -> {
+                    SortedMap<Long, String> ids = new TreeMap<>();
+                    batch.forEach((number, transfer) -> ids.put(number, transfer.id()));
+                    NoticeReceiver.send(port, ids);
+                });
         Random random = new Random(node.id());
         int booked = 0;
         for (long left = -1; left != 0; Thread.sleep(100)) {
@@ -40,7 +46,8 @@ public final class PaymentsOnDisk {
             PaymentsFill.transfer(node, "old", repeated + 1, repeated + ROUND);
             var metrics = ((HostedNode) node).metrics().get("payments");
             left = metrics == null ? -1 : metrics.getMachineOrDefault("disk.unmoved", -1);
-            System.out.print("unmoved " + left + "\n");
+            System.out.print(
+                    "unmoved " + left + "\nleader " + node.status("payments").leader() + "\n");
         }
         PaymentsFill.transfer(node, "old", old * (node.id() - 1) / 3 + 1, old * node.id() / 3);
         PaymentsFill.transfer(node, args[2], 1, booked);

@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.execution;
 
-import java.util.List;
 import io.concordat.api.KeyRange;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 

@@ -267,7 +267,8 @@ public final class MachineCatalog {
                 "a program that has version '" + needed + "' too"
                         + (MachineOnDisk.ownVersion(needed).equals(needed)
                                 ? ""
-                                : ": host the machine with RocksDbStores.onDisk. To recover it, use ClusterRecovery from Java"));
+                                : ": host the machine with RocksDbStores.onDisk."
+                                        + " To recover it, use ClusterRecovery from Java"));
     }
 
     /** Asks each provider on the class path for a machine, so it is computed only when an administrator needs it. */

@@ -1,6 +1,5 @@
 package io.concordat.simulation.internal.cluster;
 
-import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.api.Condition;
 import io.concordat.api.Outcome;
 import io.concordat.batch.GroupContext;
@@ -22,6 +21,7 @@ import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
+import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.simulation.internal.cpu.BilledProcess;
 import io.concordat.simulation.internal.cpu.Costs;
 import io.concordat.simulation.internal.cpu.MachineCpu;

@@ -1,6 +1,5 @@
 package io.concordat.simulation.internal.faults;
 
-import java.util.function.Consumer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
@@ -11,6 +10,7 @@ import io.concordat.simulation.internal.machines.SimulatedKeyedStore;
 import io.concordat.simulation.internal.time.Incarnation;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Faults of disks. Those that make a replica lose state need the budget of {@link FaultContext#mayLoseState}. */
 final class StorageFaults {

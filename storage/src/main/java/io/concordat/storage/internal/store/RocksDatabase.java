@@ -210,10 +210,15 @@ final class RocksDatabase implements StoreDatabase {
         compactor.startIfOwed();
     }
 
-    /** A compaction writes its new tables before it deletes the old ones, and stops all writes if they do not fit. */
+    /**
+     * A flush or compaction that does not fit stops all writes, and a compaction deletes the old tables last. The
+     * memtables count too, because a group of one has no reserve.
+     */
     @Override
     public long spareBytes() throws IOException {
-        return compactor.freeBytes() - Math.min(tableBytes(), StoreTuning.COMPACTION_BYTES);
+        return compactor.freeBytes()
+                - 4 * StoreTuning.MEMTABLE_BYTES
+                - Math.min(tableBytes(), StoreTuning.COMPACTION_BYTES);
     }
 
     long tableBytes() throws IOException {
