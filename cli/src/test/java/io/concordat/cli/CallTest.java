@@ -230,9 +230,7 @@ class CallTest {
 
     @Test
     void aMachineOnDiskNeedsNoStore() {
-        for (String machine : List.of(StoredShop.class.getName())) {
-            assertThat(call(machine, "Stock", "{'item':'none'}").exits(0).out()).isEqualToIgnoringNewLines("null");
-        }
+        assertThat(call(StoredShop.class.getName(), "Stock", "{'item':'none'}").exits(0).out()).isEqualToIgnoringNewLines("null");
     }
 
     @Test

@@ -126,8 +126,8 @@ public final class Simulation {
     }
 
     /**
-     * As {@code RocksDbStores.onDisk}, for the machine of a {@link Workload} or for {@link #upgradeTo}. Each member gets
-     * a simulated store, whose writes can fail.
+     * As {@code RocksDbStores.onDisk}, for the machine of a {@link Workload} or for {@link #upgradeTo}. Each member
+     * gets a simulated store, whose writes can fail.
      */
     public static Supplier<StateMachine> onDisk(Supplier<? extends StateMachine> machines) {
         return new OnSimulatedDisk(Objects.requireNonNull(machines, "machines"));

@@ -29,14 +29,14 @@ final class CalledMachine<Q> {
 
     private final SortedMap<String, Class<?>> requests = new TreeMap<>();
     private final Codec.Pair<Q, Object> codec;
-    private final JsonRequests json;
+    private final RequestForms json;
     private final String version;
 
     private CalledMachine(RecordMachine<Q> machine) {
         version = machine.version();
         codec = TypedStateMachine.codecsOf(machine);
         MachineVersion parts = new MachineVersion(version);
-        json = new JsonRequests(parts);
+        json = new RequestForms(parts);
         Class<?> all = TypeFactory.defaultInstance()
                 .constructType(machine.getClass())
                 .findSuperType(RecordMachine.class)

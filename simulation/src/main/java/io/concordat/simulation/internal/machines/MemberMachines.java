@@ -23,7 +23,7 @@ public final class MemberMachines {
         return after(oldestFirst.size() - 1);
     }
 
-    /** A real cluster tells versions apart by their names. The simulator numbers them, and would not notice a repeat. */
+    /** A real cluster tells versions apart by their names. The simulator numbers them, and would miss a repeat. */
     public void requireDistinctVersions() {
         List<String> names =
                 oldestFirst.stream().map(each -> each.get().version()).toList();

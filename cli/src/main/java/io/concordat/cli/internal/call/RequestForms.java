@@ -28,12 +28,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads the requests of one version from JSON. It guesses nothing, because a command cannot be taken back. */
-final class JsonRequests {
+final class RequestForms {
     private final MachineVersion version;
     private final RecordRules rules;
     private final ObjectMapper mapper;
 
-    JsonRequests(MachineVersion version) {
+    RequestForms(MachineVersion version) {
         this.version = version;
         this.rules = new RecordRules(version);
         this.mapper = JsonMapper.builder()
