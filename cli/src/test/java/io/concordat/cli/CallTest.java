@@ -230,7 +230,10 @@ class CallTest {
 
     @Test
     void aMachineOnDiskNeedsNoStore() {
-        assertThat(call(StoredShop.class.getName(), "Stock", "{'item':'none'}").exits(0).out()).isEqualToIgnoringNewLines("null");
+        assertThat(call(StoredShop.class.getName(), "Stock", "{'item':'none'}")
+                        .exits(0)
+                        .out())
+                .isEqualToIgnoringNewLines("null");
     }
 
     @Test
