@@ -18,6 +18,7 @@
     <module>jraft</module>
     <module>etcd</module>
     <module>zookeeper</module>
+    <module>postgres</module>
   </modules>
   <properties>
     <maven.compiler.source>17</maven.compiler.source>

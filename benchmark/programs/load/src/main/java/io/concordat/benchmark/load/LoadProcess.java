@@ -17,10 +17,9 @@ import org.HdrHistogram.Histogram;
 
 /**
  * The main loop of a process that loads a system. It connects, prints {@code ready}, and then takes one turn for each
- * line of its input: {@code OPERATION CONNECTIONS OUTSTANDING SETTLING-MILLIS MEASURED-MILLIS}. Of a turn it prints
- * three lines: {@code begun} and {@code measured NANOS} around the measured time, and {@code drained FAILED
- * LATENCIES}. The latencies are a histogram of microseconds in Base64. The line {@code leads} is answered with {@code
- * leads NUMBER-OF-GROUPS}, and {@code fill} with {@code filled}.
+ * line {@code turn OPERATION CONNECTIONS OUTSTANDING SETTLING-MILLIS MEASURED-MILLIS} of its input. Of a turn it prints
+ * three lines: {@code begun} and {@code measured NANOS DELIVERED} around the measured time, and {@code drained FAILED
+ * LATENCIES}. The latencies are a histogram of microseconds in Base64. Other lines go to {@link Workload#answer}.
  */
 public final class LoadProcess {
     /** The system property with the number of connections that the largest turn needs. */
@@ -55,18 +54,11 @@ public final class LoadProcess {
             answers.println("ready");
             BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
             for (String line = orders.readLine(); line != null; line = orders.readLine()) {
-                if (line.equals("leads")) {
-                    answers.println("leads " + workload.groupsLed());
-                } else if (line.equals("fill")) {
-                    workload.fill();
-                    answers.println("filled");
+                String[] words = line.split(" ", -1);
+                if (words[0].equals("turn")) {
+                    turn(workload, words, answers);
                 } else {
-                    String[] words = line.split(" ", -1);
-                    int[] order = Arrays.stream(words)
-                            .skip(1)
-                            .mapToInt(Integer::parseInt)
-                            .toArray();
-                    turn(workload.start(Operation.valueOf(words[0]), order[0], order[1]), order[2], order[3], answers);
+                    answers.println(workload.answer(words));
                 }
             }
             status = 0;
@@ -111,16 +103,20 @@ public final class LoadProcess {
         }
     }
 
-    private static void turn(RunningLoad loop, int settlingMillis, int measuredMillis, PrintStream answers)
-            throws IOException, InterruptedException {
+    private static void turn(Workload workload, String[] order, PrintStream answers) throws Exception {
+        int settlingMillis = Integer.parseInt(order[4]);
+        int measuredMillis = Integer.parseInt(order[5]);
+        RunningLoad loop =
+                workload.start(Operation.valueOf(order[1]), Integer.parseInt(order[2]), Integer.parseInt(order[3]));
         TimeUnit.MILLISECONDS.sleep(settlingMillis);
+        long deliveredBefore = workload.delivered();
         answers.println("begun");
         Histogram unused = loop.latencies();
         long began = System.nanoTime();
         TimeUnit.MILLISECONDS.sleep(measuredMillis);
         Histogram micros = loop.latencies();
         long nanos = System.nanoTime() - began;
-        answers.println("measured " + nanos);
+        answers.println("measured " + nanos + " " + (workload.delivered() - deliveredBefore));
         int failed = loop.stop();
         ByteBuffer encoded = ByteBuffer.allocate(micros.getNeededByteBufferCapacity());
         int length = micros.encodeIntoByteBuffer(encoded);

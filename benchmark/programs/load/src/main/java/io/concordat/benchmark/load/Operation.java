@@ -16,6 +16,8 @@ public enum Operation {
     LOCAL_READ,
     /** A program adds to the ledger of a group that it leads, which is one of many. */
     GROUP_WRITE,
+    /** A program books a payment. */
+    TRANSFER,
     /** A thread acquires and releases a lock of its own. */
     LOCK,
     /** All threads acquire and release the same lock. */

@@ -8,6 +8,23 @@ interface Workload {
     /** Creates the state that the turns need. One process of a system does so, before the first turn. */
     default void fill() throws Exception {}
 
+    /** Carries out an order other than a turn, and returns the line that answers it. */
+    default String answer(String[] order) throws Exception {
+        return switch (order[0]) {
+            case "leads" -> "leads " + groupsLed();
+            case "fill" -> {
+                fill();
+                yield "filled";
+            }
+            default -> throw new IllegalArgumentException("unknown order " + order[0]);
+        };
+    }
+
+    /** How many messages of its outbox the whole system has delivered so far. */
+    default long delivered() throws Exception {
+        return 0;
+    }
+
     /** In how many groups this process embeds the member that leads. */
     default long groupsLed() {
         return 0;

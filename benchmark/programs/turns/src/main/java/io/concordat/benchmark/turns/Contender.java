@@ -21,6 +21,7 @@ enum Contender {
     RATIS("Apache Ratis", Family.PEER),
     JRAFT("SOFAJRaft", Family.PEER),
     ETCD("etcd", Family.PEER),
+    POSTGRES("PostgreSQL", Family.PEER),
     ZOOKEEPER("ZooKeeper with Curator", Family.PEER);
 
     enum Family {
@@ -42,7 +43,7 @@ enum Contender {
         return switch (this) {
             case DEFAULT, SEGMENTS, INSECURE, UNSIGNED, UNSIGNED_SEGMENTS, LONG_QUEUE, OLD -> 30;
             case PBFT, OLD_PBFT -> 40;
-            case FLOOR, JGROUPS, JGROUPS_TLS, RATIS, JRAFT, ETCD, ZOOKEEPER -> 10;
+            case FLOOR, JGROUPS, JGROUPS_TLS, RATIS, JRAFT, ETCD, POSTGRES, ZOOKEEPER -> 10;
         };
     }
 

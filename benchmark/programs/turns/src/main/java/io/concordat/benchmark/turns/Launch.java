@@ -65,18 +65,19 @@ final class Launch {
         try {
             requireFreePorts();
             Files.createDirectories(directory);
-            if (suite.embeds()) {
+            List<Process> clients = List.of();
+            if (suite.embeds() && system != Contender.POSTGRES) {
                 ledgers();
-                RunningSystem running = RunningSystem.whenReady(system, children, nodes, List.of());
-                if (suite == Suite.GROUPS) {
-                    openSessions(running);
-                } else {
-                    running.fill();
-                }
-                return running;
+            } else {
+                clients = List.of(nodesAndClient());
             }
-            Process client = nodesAndClient();
-            return RunningSystem.whenReady(system, children, nodes, List.of(client));
+            RunningSystem running = RunningSystem.whenReady(system, children, nodes, clients);
+            if (suite == Suite.GROUPS) {
+                openSessions(running);
+            } else if (suite.embeds()) {
+                running.fill();
+            }
+            return running;
         } catch (IOException e) {
             children.kill();
             throw e;
@@ -112,6 +113,7 @@ final class Launch {
             case RATIS -> peer("ratis", "Ratis");
             case JRAFT -> peer("jraft", "Jraft");
             case ETCD -> etcd();
+            case POSTGRES -> postgres();
             case ZOOKEEPER -> peer("zookeeper", "Zookeeper");
         };
     }
@@ -180,6 +182,7 @@ final class Launch {
                 + switch (suite) {
                     case GROUPS -> "Groups";
                     case QUEUE, ORDERS, DOCUMENTS -> "Shop";
+                    case PAYMENTS -> "Payments";
                     default -> "Ledger";
                 };
         String data = system == Contender.LONG_QUEUE ? system.name() : suite.name();
@@ -282,6 +285,25 @@ final class Launch {
             node(builder, member);
         }
         return client(classPath("etcd"), "etcd.EtcdLoad", withPort(List.of()));
+    }
+
+    /** Starts the servers that {@code postgres/cluster.sh} has prepared. The first is the primary. */
+    private Process postgres() throws IOException {
+        String primary = "host=" + Loopback.HOST + " port=" + port + " user=benchmark passfile=../passfile";
+        for (int member = 0; member < 3; member++) {
+            ProcessBuilder builder = command(
+                    Plan.words("as-postgres"),
+                    List.of(
+                            Plan.path("postgres").resolve("postgres").toString(),
+                            "-D",
+                            "node-" + member,
+                            "--port=" + (port + member),
+                            "--primary_conninfo=" + primary));
+            // These variables could lead a standby to another server.
+            builder.environment().keySet().removeIf(name -> name.startsWith("PG"));
+            children.quitBeforeKilling(node(builder, member));
+        }
+        return client(classPath("postgres"), "postgres.PostgresPayments", withPort(List.of("password")));
     }
 
     private Process member(String classPath, String main, int member, List<String> more) throws IOException {

@@ -1,5 +1,6 @@
 package io.concordat.benchmark.turns;
 
+import io.concordat.benchmark.load.Bank;
 import io.concordat.benchmark.load.Operation;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,6 +65,10 @@ record Plan(
                         new Point(Operation.WRITE, Point.THE_LEADER, 1_024),
                         new Point(Operation.ARRIVING_WRITE, Point.THE_LEADER, 2_000));
             case DOCUMENTS -> List.of(new Point(Operation.WRITE, Point.THE_LEADER, 64));
+            case PAYMENTS ->
+                List.of(
+                        new Point(Operation.TRANSFER, Point.ALL_MEMBERS, Bank.CALLERS),
+                        new Point(Operation.TRANSFER, Point.THE_LEADER, 1_024));
             case GROUPS ->
                 List.of(
                         new Point(Operation.GROUP_WRITE, 1, 100),
@@ -110,6 +115,8 @@ record Plan(
                     case GROUPS -> 500;
                     // The system of the previous turn may still be writing a snapshot.
                     case QUEUE, ORDERS, DOCUMENTS -> 1_000;
+                    // The relay must be at work, and its first message waits for about a second.
+                    case PAYMENTS -> 2_000;
                 };
         return Duration.ofMillis(millis + 4L * point.delays().roundTripMillis());
     }
@@ -117,6 +124,11 @@ record Plan(
     /** The orders' turns are long enough for a snapshot under full load. Their latency needs less time. */
     Duration measuredAt(Point point) {
         return suite == Suite.ORDERS && point.operation().arrives() ? measured.dividedBy(4) : measured;
+    }
+
+    /** The audit of the payments reads all that the passes have written, so it gets a share of the limit. */
+    Duration limitOfPasses() {
+        return suite == Suite.PAYMENTS ? limit.minus(limit.dividedBy(25)) : limit;
     }
 
     int connections() {
@@ -133,6 +145,10 @@ record Plan(
 
     static Path path(String name) {
         return Path.of(text(name));
+    }
+
+    static List<String> words(String name) {
+        return List.of(text(name).split(" ", -1));
     }
 
     private static List<String> list(String name) {

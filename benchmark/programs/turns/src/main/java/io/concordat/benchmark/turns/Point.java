@@ -39,6 +39,7 @@ record Point(Operation operation, int connections, int outstanding, Delays delay
             case ARRIVING_READ -> count("read") + " a second";
             case LOCAL_READ -> count(connections == ALL_MEMBERS ? "locally reading thread" : "local read");
             case GROUP_WRITE -> connections + (connections == 1 ? " busy group" : " busy groups");
+            case TRANSFER -> connections == ALL_MEMBERS ? count("caller") : number() + " outstanding";
             case LOCK -> connections == 1 ? count("thread") + " of one client" : connections + " clients";
             case CONTENDED_LOCK -> connections + " clients, one lock";
         };

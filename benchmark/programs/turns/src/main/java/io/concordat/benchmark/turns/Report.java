@@ -62,6 +62,9 @@ public final class Report {
         if (!results.pointsWithArrivals().isEmpty()) {
             latencies();
         }
+        if (results.suite() == Suite.PAYMENTS) {
+            deliveriesAndAudits();
+        }
         line("");
         line("| system | resident memory of a node at the end, MiB | failed commands |");
         line("|---|--:|--:|");
@@ -69,6 +72,30 @@ public final class Report {
             cells(system, number(results.residentMib(system), 0), number((double) results.failed(system), 0));
         }
         return text.toString();
+    }
+
+    private void deliveriesAndAudits() {
+        line("");
+        line("| load | system | messages delivered per second | CPU of nodes and callers, µs |");
+        line("|---|---|--:|--:|");
+        for (Point point : results.points()) {
+            for (String system : results.systems()) {
+                cells(
+                        point.label(),
+                        system,
+                        number(results.median(system, point, Turn::deliveryRate), 0),
+                        number(results.median(system, point, turn -> turn.nodesMicros() + turn.clientMicros()), 1));
+            }
+        }
+        line("");
+        for (String system : results.systems()) {
+            Long transfers = results.audited().get(system);
+            if (transfers == null) {
+                line(system + " has not passed the audit.");
+            } else {
+                line(system + " has booked and delivered all " + number(transfers.doubleValue(), 0) + " transfers.");
+            }
+        }
     }
 
     private void latencies() {
@@ -94,6 +121,7 @@ public final class Report {
 
     private void row(Point point, String system) {
         double[] ratios = results.ratios(system, reference, point);
+        double clientMicros = results.median(system, point, Turn::clientMicros);
         boolean compared = ratios.length > 0 && !system.equals(reference);
         cells(
                 point.label(),
@@ -103,7 +131,7 @@ public final class Report {
                 compared ? number(ratios[0], 2) + " to " + number(ratios[ratios.length - 1], 2) : "",
                 number(results.median(system, point, Turn::p99Micros) / 1_000, 1),
                 number(results.median(system, point, Turn::nodesMicros), 1),
-                results.suite().embeds() ? "" : number(results.median(system, point, Turn::clientMicros), 1));
+                results.suite().embeds() && clientMicros == 0 ? "" : number(clientMicros, 1));
     }
 
     private void cells(String... cells) {

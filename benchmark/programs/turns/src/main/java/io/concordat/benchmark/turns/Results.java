@@ -28,6 +28,7 @@ final class Results {
     private final List<Turn> warmUps = new ArrayList<>();
     private final List<Turn> turns = new ArrayList<>();
     private final Map<String, Double> residentMib = new HashMap<>();
+    private final Map<String, Long> audited = new HashMap<>();
     private final Map<String, String> droppedOut = new LinkedHashMap<>();
     private String machine = "";
     private Suite suite = Suite.REMOTE;
@@ -51,6 +52,11 @@ final class Results {
         return results;
     }
 
+    /** The number of transfers of each system that has passed its audit. */
+    Map<String, Long> audited() {
+        return audited;
+    }
+
     private void add(JsonNode line) {
         if (line.has("machine")) {
             machine = line.get("machine").asText();
@@ -59,6 +65,8 @@ final class Results {
         } else if (line.has("residentKiB")) {
             residentMib.put(
                     line.required("system").asText(), line.get("residentKiB").asDouble() / 1_024);
+        } else if (line.has("audited")) {
+            audited.put(line.required("system").asText(), line.get("audited").asLong());
         } else if (line.has("droppedOut")) {
             droppedOut.put(
                     line.required("system").asText(), line.get("droppedOut").asText());

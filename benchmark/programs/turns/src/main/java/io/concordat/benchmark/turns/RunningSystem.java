@@ -2,6 +2,7 @@ package io.concordat.benchmark.turns;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.concordat.benchmark.load.GroupsLoad;
+import io.concordat.benchmark.load.Tally;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -61,6 +62,21 @@ final class RunningSystem {
      * @param othersCpu the nanoseconds of CPU that the other systems have used so far
      */
     ObjectNode turn(Point point, Plan plan, LongSupplier othersCpu) throws IOException, InterruptedException {
+        if (plan.suite() != Suite.PAYMENTS) {
+            return load(point, plan, othersCpu);
+        }
+        // From idle to idle, so that the CPU time includes the backlog of the relay and the replicas.
+        // Besides, reading it from PostgreSQL's many processes takes too long while they are busy.
+        long transfers = -catchUp().transfers();
+        long nodesCpu = -nodesCpuNanos();
+        long clientCpu = -cpuNanos(clients);
+        ObjectNode line = load(point, plan, othersCpu);
+        transfers += catchUp().transfers();
+        return line.put("clientCpuMicrosPerOp", (clientCpu + cpuNanos(clients)) / 1e3 / transfers)
+                .put("serverCpuMicrosPerOp", (nodesCpu + nodesCpuNanos()) / 1e3 / transfers);
+    }
+
+    private ObjectNode load(Point point, Plan plan, LongSupplier othersCpu) throws IOException, InterruptedException {
         List<Loader> active = loaders;
         int outstanding = point.outstanding();
         if (plan.suite() == Suite.GROUPS) {
@@ -73,7 +89,7 @@ final class RunningSystem {
         long others = -othersCpu.getAsLong();
         long began = System.nanoTime();
         for (Loader loader : active) {
-            loader.order(point.operation() + " " + point.connections() + " " + outstanding + " "
+            loader.order("turn " + point.operation() + " " + point.connections() + " " + outstanding + " "
                     + plan.settling(point).toMillis() + " " + plan.measuredAt(point).toMillis());
         }
         for (Loader loader : active) {
@@ -82,8 +98,12 @@ final class RunningSystem {
         long nodesCpu = -cpuNanos(nodes);
         long clientCpu = -cpuNanos(clients);
         double seconds = 0;
+        long delivered = 0;
         for (Loader loader : active) {
-            seconds += Long.parseLong(loader.await("measured").get(0)) / 1e9 / active.size();
+            List<String> measured = loader.await("measured");
+            seconds += Long.parseLong(measured.get(0)) / 1e9 / active.size();
+            // Each process reports the figure of the whole system.
+            delivered = Long.parseLong(measured.get(1));
         }
         nodesCpu += cpuNanos(nodes);
         clientCpu += cpuNanos(clients);
@@ -109,12 +129,36 @@ final class RunningSystem {
         }
         double commands = Math.max(1, micros.getTotalCount());
         return Turn.line(system.label, point, micros, seconds)
+                .put("delivered", delivered)
                 .put("nodes", nodes.size())
                 .put("failed", failed)
                 .put("unknown", 0)
                 .put("clientCpuMicrosPerOp", clientCpu / 1e3 / commands)
                 .put("serverCpuMicrosPerOp", nodesCpu / 1e3 / commands)
                 .put("otherLoadPercent", 100.0 * others / available);
+    }
+
+    /** Waits for the relay and the replicas, which must not work in another system's turn. Returns all transfers. */
+    private Tally catchUp() throws IOException {
+        Tally answered = Tally.NONE;
+        for (Loader loader : loaders) {
+            loader.order("catch-up");
+            List<String> own = loader.await("caught-up");
+            answered = answered.plus(Tally.parse(own.get(0), own.get(1)));
+        }
+        return answered;
+    }
+
+    /** Checks that each answered transfer was booked and delivered once, and returns their number. */
+    long audit() throws IOException, InterruptedException {
+        Tally answered = catchUp();
+        Loader leader = leaders(1).get(0);
+        leader.order("audit " + answered.words());
+        List<String> differences = leader.await("audited");
+        if (!differences.isEmpty()) {
+            throw new IOException("its figures are void, because the audit failed: " + String.join(" ", differences));
+        }
+        return answered.transfers();
     }
 
     /** Waits until all groups have a leader, and returns the programs that lead any. */
@@ -140,7 +184,11 @@ final class RunningSystem {
 
     /** Of the nodes and the client together. */
     long cpuNanos() {
-        return cpuNanos(nodes) + cpuNanos(clients);
+        return nodesCpuNanos() + cpuNanos(clients);
+    }
+
+    private long nodesCpuNanos() {
+        return system == Contender.POSTGRES ? PostgresUsage.cpuNanos(nodes) : cpuNanos(nodes);
     }
 
     private static long cpuNanos(List<Process> processes) {
@@ -152,6 +200,9 @@ final class RunningSystem {
 
     /** The mean of the nodes. */
     long residentKib() throws IOException {
+        if (system == Contender.POSTGRES) {
+            return PostgresUsage.residentKib(nodes) / nodes.size();
+        }
         String pids = nodes.stream().map(node -> Long.toString(node.pid())).collect(Collectors.joining(","));
         Process ps = new ProcessBuilder("ps", "-o", "rss=", "-p", pids).start();
         try (BufferedReader lines = ps.inputReader(StandardCharsets.US_ASCII)) {

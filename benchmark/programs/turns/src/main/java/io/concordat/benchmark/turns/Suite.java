@@ -9,6 +9,7 @@ enum Suite {
     QUEUE("A queue of 20,000 orders with an index and timers, embedded in the programs that use it"),
     ORDERS("200,000 orders, embedded in the programs that change them"),
     DOCUMENTS("500 documents of 100 kB, embedded in the programs that replace them"),
+    PAYMENTS("Transfers between 100,000 accounts on disk, with request ids, a trail and an outbox"),
     GROUPS("100 commands under way in programs that host 100 groups"),
     LOCKS("Acquiring and releasing a lock");
 
@@ -18,7 +19,7 @@ enum Suite {
         this.title = title;
     }
 
-    /** Whether the nodes are programs that load themselves, without a client. */
+    /** Whether Concordat's nodes are programs that load themselves, without a client. */
     boolean embeds() {
         return this != REMOTE && this != LOCKS;
     }

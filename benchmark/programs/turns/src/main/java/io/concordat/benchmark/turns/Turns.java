@@ -41,7 +41,7 @@ public final class Turns {
 
     private Turns(Plan plan, Writer results) {
         this.plan = plan;
-        this.deadline = System.nanoTime() + plan.limit().toNanos();
+        this.deadline = System.nanoTime() + plan.limitOfPasses().toNanos();
         this.results = results;
     }
 
@@ -96,6 +96,19 @@ public final class Turns {
         }
         for (RunningSystem running : systems) {
             write(line().put("system", running.system.label).put("residentKiB", running.residentKib()));
+        }
+        if (plan.suite() == Suite.PAYMENTS) {
+            audit();
+        }
+    }
+
+    private void audit() throws IOException, InterruptedException {
+        for (RunningSystem running : systems) {
+            try {
+                write(line().put("system", running.system.label).put("audited", running.audit()));
+            } catch (IOException e) {
+                droppedOut(running.system, e);
+            }
         }
     }
 

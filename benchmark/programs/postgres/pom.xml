@@ -1,0 +1,22 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.concordat</groupId>
+    <artifactId>concordat-benchmark</artifactId>
+    <version>1</version>
+  </parent>
+  <artifactId>benchmark-postgres</artifactId>
+  <dependencies>
+    <dependency>
+      <groupId>io.concordat</groupId>
+      <artifactId>benchmark-load</artifactId>
+      <version>1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>42.7.13</version>
+    </dependency>
+  </dependencies>
+</project>
