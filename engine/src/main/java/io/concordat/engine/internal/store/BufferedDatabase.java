@@ -1,9 +1,12 @@
 package io.concordat.engine.internal.store;
 
+import io.concordat.api.KeyRange;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,11 @@ final class BufferedDatabase {
 
     /** The state at the last commit, while the database holds later writes. */
     private @Nullable SharedSnapshot committed;
+
+    /** A visitor often changes or removes the entry that it gets, which then need not be read again. */
+    private volatile @Nullable Visited visited;
+
+    private record Visited(long version, Bytes key, Bytes value) {}
 
     /** Of one key; null where it is absent. */
     private static final class Values {
@@ -75,11 +83,18 @@ final class BufferedDatabase {
     private Values values(Bytes key) throws IOException {
         Values values = buffer.get(key);
         if (values == null) {
-            values = new Values(database.get(key));
+            values = new Values(read(key));
             buffer.put(copy(key), values);
             bytes += UndoJournal.heapBytes(key, values.stored);
         }
         return values;
+    }
+
+    private @Nullable Bytes read(Bytes key) throws IOException {
+        Visited known = visited;
+        return known != null && known.version() == version && known.key().equals(key)
+                ? known.value()
+                : database.get(key);
     }
 
     private void assign(Values values, @Nullable Bytes value) {
@@ -120,11 +135,20 @@ final class BufferedDatabase {
         }
     }
 
-    /** The present state, for a caller that closes it exactly once. */
-    View forScan() {
+    /** A scan of the present state. The caller runs it exactly once, and needs no lock for that. */
+    Runnable prepareScan(KeyRange range, View.Visitor visitor) {
         flush();
         SharedSnapshot present = snapshot();
-        return new PagedView(present, latch, view -> present::release);
+        return () -> {
+            try (View view = new PagedView(present, latch, self -> present::release)) {
+                view.scan(range, (key, value) -> {
+                    visited = new Visited(present.version, key, value);
+                    return visitor.visit(key, value);
+                });
+            } finally {
+                visited = null;
+            }
+        };
     }
 
     View freezePresent() {
@@ -177,19 +201,22 @@ final class BufferedDatabase {
 
     private void writeChanges() throws IOException {
         Map<Bytes, @Nullable Bytes> changes = new LinkedHashMap<>(2 * buffer.size());
+        List<BatchHashing.Change> hashed = new ArrayList<>(buffer.size());
         long obsolete = 0;
         for (Map.Entry<Bytes, Values> entry : buffer.entrySet()) {
             Bytes key = entry.getKey();
             Values values = entry.getValue();
             if (!Objects.equals(values.stored, values.present)) {
-                totals.change(key, values.stored, values.present);
+                hashed.add(new BatchHashing.Change(key, values.stored, values.present));
                 changes.put(key, values.present);
                 obsolete += values.stored == null ? 0 : StoreContent.length(key, values.stored);
             }
         }
         if (!changes.isEmpty()) {
             version++;
+            BatchHashing hashing = BatchHashing.begin(hashed, database::offer);
             database.write(changes);
+            hashing.finish(totals);
             database.reclaim(obsolete, totals.bytes());
         }
     }

@@ -18,6 +18,9 @@ public interface StoreDatabase extends EntrySource {
         return Long.MAX_VALUE;
     }
 
+    /** Runs optional work on another thread if one is idle, and otherwise drops it. Never blocks. */
+    default void offer(Runnable help) {}
+
     /** The present entries, which later writes do not change. */
     EntrySource snapshot() throws IOException;
 

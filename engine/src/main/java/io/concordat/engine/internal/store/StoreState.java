@@ -173,13 +173,11 @@ public final class StoreState implements BatchedState, MoveTarget {
 
     @Override
     public void scan(KeyRange range, Visitor visitor) {
-        try (View view = forScan()) {
-            view.scan(range, visitor);
-        }
+        prepareScan(range, visitor).run();
     }
 
-    private synchronized View forScan() {
-        return database.forScan();
+    private synchronized Runnable prepareScan(KeyRange range, Visitor visitor) {
+        return database.prepareScan(range, visitor);
     }
 
     /**

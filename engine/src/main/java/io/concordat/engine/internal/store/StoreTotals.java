@@ -5,11 +5,12 @@ import io.concordat.api.StoreDigest;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The digest and the size of a store's entries, kept up to date by each change. Not thread-safe. */
 public final class StoreTotals {
-    private final StoreDigest digest;
+    private StoreDigest digest;
     private long bytes;
     private @Nullable Summary summary;
 
@@ -47,6 +48,18 @@ public final class StoreTotals {
             digest.add(key, after);
             bytes += StoreContent.length(key, after);
         }
+    }
+
+    /** Adds the changes that other totals, which began empty, have {@linkplain #encode encoded}. */
+    void add(Bytes encoded) {
+        ByteBuffer added = ByteBuffer.wrap(encoded.toArray());
+        ByteBuffer sums = ByteBuffer.wrap(digest.encode().toArray());
+        summary = null;
+        bytes += added.getLong();
+        for (int at = 0; at < StoreDigest.BYTES; at += Short.BYTES) {
+            sums.putShort(at, (short) (sums.getShort(at) + added.getShort()));
+        }
+        digest = StoreDigest.decode(Bytes.wrap(sums.array()));
     }
 
     long bytes() {

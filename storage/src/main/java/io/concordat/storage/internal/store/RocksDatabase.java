@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BinaryOperator;
@@ -45,6 +46,9 @@ import org.rocksdb.WriteBatch;
 final class RocksDatabase implements StoreDatabase {
     private static final MemtableBudget<RocksDatabase> MEMTABLES =
             new MemtableBudget<>(128 << 20, StoreTuning.MEMTABLE_BYTES);
+    private static final ValueCache VALUES =
+            new ValueCache(Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64));
+    private static final AtomicLong OPENED = new AtomicLong();
     private static final int ENTRY_OVERHEAD = 32;
     private static final int PAGE_BYTES = 128 << 10;
 
@@ -63,6 +67,12 @@ final class RocksDatabase implements StoreDatabase {
 
     /** Those of the present version. The owner never writes while it takes a snapshot. */
     private final AtomicReference<KeyGaps> gaps = new AtomicReference<>(new KeyGaps());
+
+    /** Its name in the cache. Never reused, so the entries of a closed database need not be removed. */
+    private final long number = OPENED.incrementAndGet();
+
+    /** Like the cache, it relies on the owner calling {@link #get} and {@link #write} one at a time. */
+    private final AppendPoints appends = new AppendPoints();
 
     private boolean closed;
 
@@ -118,7 +128,31 @@ final class RocksDatabase implements StoreDatabase {
 
     @Override
     public @Nullable Bytes get(Bytes key) throws IOException {
-        return whileOpen(() -> wrap(rocks.get(array(key)))).orElse(null);
+        Bytes cached = VALUES.get(number, key);
+        if (cached != null || appends.lacks(key)) {
+            return cached;
+        }
+        Bytes value = whileOpen(() -> wrap(rocks.get(array(key)))).orElse(null);
+        if (value != null) {
+            VALUES.add(number, key, value);
+        } else if (appends.missed()) {
+            learnGapAfter(key);
+        }
+        return value;
+    }
+
+    private void learnGapAfter(Bytes missing) throws IOException {
+        Page next = whileOpen(() -> pageAt(null, KeyRange.all().after(missing).limit(1), SHORT_RUN));
+        if (!next.interrupted()) {
+            appends.learn(
+                    missing,
+                    next.entries().isEmpty() ? null : next.entries().get(0).getKey());
+        }
+    }
+
+    @Override
+    public void offer(Runnable help) {
+        SpareCores.IF_IDLE.execute(help);
     }
 
     @Override
@@ -176,7 +210,9 @@ final class RocksDatabase implements StoreDatabase {
                         batch.delete(array(change.getKey()));
                     } else {
                         batch.put(array(change.getKey()), array(value));
+                        appends.stored(change.getKey());
                     }
+                    VALUES.update(number, change.getKey(), value);
                 }
                 gaps.set(Objects.requireNonNull(gaps.get()).after(changes));
                 rocks.write(StoreTuning.UNLOGGED, batch);
