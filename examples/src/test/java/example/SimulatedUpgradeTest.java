@@ -137,14 +137,20 @@ class SimulatedUpgradeTest {
                 Simulation.of(new RaftFactory()),
                 Simulation.of(new PbftFactory()).nodes(4))) {
             versionsSeen.clear();
-            SimulationReport report = protocol.workload(workload(version("1")))
+            Simulation simulation = protocol.workload(workload(version("1")))
                     .upgradeTo(version("2"))
                     .upgradeTo(Simulation.onDisk(version("2")))
                     .upgradeTo(Simulation.onDisk(version("3")))
                     .faults("all")
-                    .seeds(1, SEEDS)
-                    .run();
-            report.orThrow();
+                    ;
+// Faults can hold an upgrade back until they end, so seeds run until one has moved to disk among them.
+boolean moved = false;
+for (int seed = 1; seed <= SEEDS || (!moved && seed <= 30); seed++) {
+SimulationReport report = simulation.seeds(seed, seed).run();
+report.orThrow();
+moved |= report.faults().handovers().getOrDefault("upgrades-under-faults", 0L) >= 2;
+}
+assertThat(moved).isTrue();
             assertThat(versionsSeen).containsExactly("2", "3");
         }
     }

@@ -110,7 +110,7 @@ public final class Simulation {
     }
 
     /**
-     * Upgrades the machine to {@code next} in every seed, usually within a few seconds of the previous version. Call it
+     * Upgrades the machine to {@code next} in every seed, within a few seconds if the faults allow it. Call it
      * once for each version, oldest first. Further groups of a seed keep the first version.
      *
      * <p>{@link FaultTally#handovers} counts the {@code upgrades-under-faults}. The others follow when the faults have
