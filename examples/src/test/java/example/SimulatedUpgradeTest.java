@@ -60,6 +60,11 @@ class SimulatedUpgradeTest {
         @Override
         public void reply(Request command, Object reply) {
             if (command instanceof Hold hold) {
+                if (firstReplies.isEmpty()) {
+                    // A group that is created after a removal begins with higher numbers, so that none is repeated.
+                    assertThat((Long) reply).isPositive();
+                    messages = (Long) reply - 1;
+                }
                 // A repeat may come from another client, who must not get the first reply.
                 Long first = firstReplies.get(hold.id());
                 if (first == null) {
@@ -141,16 +146,15 @@ class SimulatedUpgradeTest {
                     .upgradeTo(version("2"))
                     .upgradeTo(Simulation.onDisk(version("2")))
                     .upgradeTo(Simulation.onDisk(version("3")))
-                    .faults("all")
-                    ;
-// Faults can hold an upgrade back until they end, so seeds run until one has moved to disk among them.
-boolean moved = false;
-for (int seed = 1; seed <= SEEDS || (!moved && seed <= 30); seed++) {
-SimulationReport report = simulation.seeds(seed, seed).run();
-report.orThrow();
-moved |= report.faults().handovers().getOrDefault("upgrades-under-faults", 0L) >= 2;
-}
-assertThat(moved).isTrue();
+                    .faults("all");
+            // Faults can hold an upgrade back until they end, so seeds run until one has moved to disk among them.
+            boolean moved = false;
+            for (int seed = 1; seed <= SEEDS || (!moved && seed <= 30); seed++) {
+                SimulationReport report = simulation.seeds(seed, seed).run();
+                report.orThrow();
+                moved |= report.faults().handovers().getOrDefault("upgrades-under-faults", 0L) >= 2;
+            }
+            assertThat(moved).isTrue();
             assertThat(versionsSeen).containsExactly("2", "3");
         }
     }
