@@ -20,6 +20,7 @@ import io.concordat.cli.internal.ProgressLine;
 import io.concordat.node.Json;
 import io.concordat.node.PortAllocator;
 import io.concordat.node.RocksDbStore;
+import io.concordat.node.RocksDbStores;
 import io.concordat.node.internal.restore.MemberLogs;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordKeyCodec;
@@ -140,16 +141,19 @@ class TypedInspectionTest {
 
     @BeforeAll
     static void publishAndStop() throws Exception {
-        run("init ./c --nodes 1 --group heap --group stored --group copier --base-port " + PortAllocator.freeRun(10))
+        run("init ./c --nodes 1 --group heap --group stored --group disk --group copier --base-port "
+                        + PortAllocator.freeRun(10))
                 .exits(0);
         try (RocksDbStore store = new RocksDbStore(directory.resolve("store"));
+                RocksDbStores stores = new RocksDbStores(directory.resolve("stores"));
                 Node node = Concordat.node(directory.resolve("c/node-1"))
                         .host("heap", Documents::new)
                         .host("copier", Copier::new)
                         .host("stored", () -> new StoredDocuments(store))
+                        .host("disk", stores.onDisk("disk", Documents::new))
                         .set("client.timeout", "60s")
                         .start()) {
-            for (String group : List.of("heap", "stored")) {
+            for (String group : List.of("heap", "stored", "disk")) {
                 for (Key key : List.of(new Key("sketch", Phase.DRAFT), new Key("contract", Phase.FINAL))) {
                     node.group(group, CODEC)
                             .submit(new Publish(new byte[10_000], key, OWNER))
@@ -263,6 +267,20 @@ class TypedInspectionTest {
         assertThat(run(state + " --grep phase=FINAL" + STORED).object())
                 .containsEntry("decoded", Map.of("key", Map.of("name", "contract", "phase", "FINAL"), "value", -100L));
         assertThat(run("inspect log ./c/node-1 --replies" + STORED).exits(2).err())
+                .contains("ClusterRecovery");
+    }
+
+    @Test
+    void aMachineOnDiskIsNamedByItsOwnClass() {
+        String machine = " --machine disk=" + Documents.class.getName();
+        assertThat(run("inspect state ./backup -o json --grep phase=FINAL" + machine)
+                        .object())
+                .containsEntry("store", true)
+                .containsEntry("decoded", Map.of("key", Map.of("name", "contract", "phase", "FINAL"), "value", -100L));
+        assertThat(run("inspect log ./c/node-1 -o json --grep contract" + machine)
+                        .object())
+                .containsKey("decoded");
+        assertThat(run("inspect log ./c/node-1 --replies" + machine).exits(2).err())
                 .contains("ClusterRecovery");
     }
 
