@@ -103,7 +103,7 @@ public final class OfflineVerify {
             checkRocksFiles();
         }
         try {
-            walk(sealed);
+            walk();
         } catch (StorageException e) {
             if (broken == null && mismatches.isEmpty() && blamesTheReader(e)) {
                 throw e;
@@ -118,7 +118,7 @@ public final class OfflineVerify {
                 + (tornEnds.isEmpty()
                         ? "a record torn off at the very end without a trace"
                         : String.join(", ", tornEnds));
-        return new Verification(sealed, groups, mismatches, sealed ? "" : note, node, states);
+        return new Verification(sealed, groups, mismatches, sealed ? String.join(", ", tornEnds) : note, node, states);
     }
 
     /** Whether the data may be sound, and only this process is unable to read it. */
@@ -206,7 +206,7 @@ public final class OfflineVerify {
                 : new Mismatch(torn.file(), torn.offset(), torn.record(), message);
     }
 
-    private void walk(boolean sealed) throws IOException {
+    private void walk() throws IOException {
         Identity identity = Identity.read(directory.resolve("IDENTITY"));
         node = identity.node();
         LogAudit.Epochs epochs = terms.epochs();
@@ -226,7 +226,7 @@ public final class OfflineVerify {
         for (HistoryAudit.Damage damage : HistoryAudit.of(directory, identity.cluster())) {
             Mismatch found = new Mismatch(
                     Volume.name(directory, damage.file()), damage.offset(), damage.record(), damage.what());
-            if (damage.cutShort() && !sealed) {
+            if (damage.cutShort()) {
                 tornAt(found);
             } else {
                 mismatches.add(found);

@@ -552,13 +552,32 @@ public class AuditorTest {
         verify(copy.home, "compact").exits(0);
     }
 
-    @Test
-    void aHistoryThatACrashHasCutShortIsNamedAndPasses() throws Exception {
+    /** The member never mends such a file, so it is still there after later orderly stops. */
+    @ParameterizedTest
+    @CsvSource({"88,false", "95,false", "101,false", "512,false", "0,true", "88,true", "512,true"})
+    void aHistoryThatAPowerCutHasShortenedIsNamedAndPasses(int written, boolean zerosFollow) throws Exception {
         HandedCopy copy = handed("compact");
-        HandedCopy.editFile(copy.firstHistoryFile(), old -> old.slice(0, old.length() - 5));
+        HandedCopy.editFile(
+                copy.firstHistoryFile(),
+                old -> Bytes.concat(old.slice(0, written), Bytes.wrap(new byte[zerosFollow ? old.length() : 0])));
+        Ran crashed = verify(copy.home, "compact");
+        Files.copy(stages.resolve("compact/node-1/data/SEAL"), copy.data.resolve("SEAL"));
 
-        assertThat((String) verify(copy.home, "compact").exits(0).object().get("uncovered"))
-                .contains("history/");
+        for (Ran ran : List.of(crashed, verify(copy.home, "compact"))) {
+            assertThat((String) ran.exits(0).object().get("uncovered")).contains("history/");
+        }
+    }
+
+    @Test
+    void aMemberThatHasDiscardedItsDamagedSnapshotPasses() throws Exception {
+        HandedCopy copy = handed("compact");
+        String chunk = "chunk-" + copy.marked().chunks().get(0).hash().toHex();
+        HandedCopy.editFile(copy.inSnapshots(chunk), HandedCopy::flipLast);
+        verify(copy.home, "compact").exits(7);
+
+        start(copy.home).close();
+
+        verify(copy.home, "compact").exits(0);
     }
 
     @Test

@@ -21,7 +21,6 @@ final class EntryCursor implements Closeable {
     private final HistoryEpoch epoch;
     private final long last;
     private long index;
-    private long incompleteFrame = -1;
     private long offset = EntryFile.HEADER_BYTES;
 
     EntryCursor(EntryFile file) throws IOException, MalformedException {
@@ -54,11 +53,6 @@ final class EntryCursor implements Closeable {
         return offset;
     }
 
-    /** Whether the file has ended within the frame that begins at this offset. */
-    boolean cutShortAt(long frame) {
-        return incompleteFrame == frame;
-    }
-
     void skipTo(long next) throws IOException, MalformedException {
         for (; index + 1 < next; index++) {
             frame();
@@ -89,7 +83,6 @@ final class EntryCursor implements Closeable {
     private @Nullable Bytes frame() throws IOException, MalformedException {
         Bytes head = Bytes.wrap(in.readNBytes(EntryFile.FRAME_BYTES));
         if (head.length() < EntryFile.FRAME_BYTES) {
-            incompleteFrame = incompleteFrame < 0 ? offset : incompleteFrame;
             throw new MalformedException("its end is missing");
         }
         ByteReader fields = new ByteReader(head);
@@ -98,9 +91,6 @@ final class EntryCursor implements Closeable {
             throw new MalformedException("it is damaged");
         }
         Bytes content = Bytes.wrap(in.readNBytes(length));
-        if (content.length() < length) {
-            incompleteFrame = offset;
-        }
         offset += (long) EntryFile.FRAME_BYTES + content.length();
         return fields.u32() == RecordFormat.crc(content) ? content : null;
     }
