@@ -15,10 +15,7 @@ import java.util.function.LongFunction;
 
 /** Reads an outbox during one run of a relay's task, until an exception ends it. Confined to the task's thread. */
 final class RelayRun<Q, M> {
-    private static final int FIRST_PAGE_BYTES = 128 << 10;
-
-    /** A read waits behind all committed commands, so a page must be able to hold what they add. */
-    private static final int LARGEST_PAGE_BYTES = 8 << 20;
+    private static final RelayPages PAGES = new RelayPages(Runtime.getRuntime().maxMemory() / 32);
 
     /** A confirmation is no change of the group, so the relay asks for it at this interval while messages wait. */
     private static final long CONFIRMATION_MILLIS = 50;
@@ -44,20 +41,26 @@ final class RelayRun<Q, M> {
 
     void readAhead(String outbox, CheckedCodec<M> codec)
             throws InterruptedException, ExecutionException, MalformedException {
-        int pageBytes = FIRST_PAGE_BYTES;
+        int pageBytes = RelayPages.SMALLEST;
         while (true) {
             long seen = newest.index();
             acknowledgements.advance();
-            OutboxRead read =
-                    new OutboxRead(outbox, acknowledgements.delivered(), acknowledgements.executed(), pageBytes);
-            OutboxPage page = OutboxPage.decode(
-                    group.queryStale(read.encode(), position(seen)).get().orThrow());
-            if (page.holdsAcknowledged()) {
-                throw notRemoved(read.acknowledged());
+            OutboxPage page;
+            pageBytes = PAGES.begin(pageBytes);
+            try {
+                OutboxRead read =
+                        new OutboxRead(outbox, acknowledgements.delivered(), acknowledgements.executed(), pageBytes);
+                page = OutboxPage.decode(
+                        group.queryStale(read.encode(), position(seen)).get().orThrow());
+                if (page.holdsAcknowledged()) {
+                    throw notRemoved(read.acknowledged());
+                }
+                deliver(new ByteReader(page.messages()), codec);
+            } finally {
+                PAGES.end();
             }
-            deliver(new ByteReader(page.messages()), codec);
             if (page.messages().length() >= pageBytes) {
-                pageBytes = Math.min(2 * pageBytes, LARGEST_PAGE_BYTES);
+                pageBytes *= 2;
             } else if (page.awaitsQuorum()) {
                 Thread.sleep(CONFIRMATION_MILLIS);
             } else {
