@@ -16,6 +16,7 @@ import io.concordat.node.PortAllocator;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordMachine;
 import io.concordat.records.Since;
+import io.concordat.node.RocksDbStore;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -55,6 +56,10 @@ class CallTest {
         record Card(String number) implements Payment {}
 
         record Split(List<Payment> parts) implements Payment {}
+
+        enum Waived implements Payment {
+            INSTANCE
+        }
     }
 
     record Order(UUID id, Instant at, Optional<Size> size, OptionalInt row, Payment payment) {}
@@ -77,6 +82,14 @@ class CallTest {
         record Weigh(Parcel parcel) implements Request, Query.Returning<Parcel> {}
 
         record Tune(byte level) implements Request, Command.Returning<Void> {}
+
+        enum Usual implements Request, Query.Returning<Payment> {
+            INSTANCE
+        }
+
+        record Rate(Map<Byte, Map<Float, Long>> votes) implements Request, Query.Returning<Integer> {}
+
+        record Scan(int length) implements Request, Query.Returning<Bytes> {}
 
         @Since("2")
         record Close() implements Request, Command.Returning<Void> {}
@@ -110,12 +123,21 @@ class CallTest {
             on.query(Request.Stock.class, (query, context) -> Optional.ofNullable(stock.get(query.item())));
             on.command(Request.Place.class, (place, context) -> List.of(place.order()));
             on.query(Request.Weigh.class, (weigh, context) -> weigh.parcel());
+            on.query(Request.Usual.class, (usual, context) -> Payment.Waived.INSTANCE);
+            on.query(Request.Rate.class, (rate, context) -> rate.votes().size());
+            on.query(Request.Scan.class, (scan, context) -> Bytes.wrap(new byte[scan.length()]));
             on.voidCommand(Request.Tune.class, (tune, context) -> stock.put("level", (long) tune.level()));
         }
     }
 
     static final class StoredShop extends Shop {
         StoredShop(KeyedStore store) {
+            Objects.requireNonNull(store.state());
+        }
+    }
+
+    static final class EagerShop extends Shop {
+        EagerShop(RocksDbStore store) {
             Objects.requireNonNull(store.state());
         }
     }
@@ -132,7 +154,7 @@ class CallTest {
         Ran.concordat(
                         "init",
                         directory.resolve(name).toString(),
-                        "--nodes=1",
+                        "--nodes=1", "--set=limits.command-bytes=3MiB",
                         "--group=shop",
                         "--base-port=" + PortAllocator.freeRun(10))
                 .exits(0);
@@ -170,6 +192,22 @@ class CallTest {
                 .contains("'weight':2.0");
     }
 
+    @Test
+    void anEnumWithOneConstantServesAsARecordWithoutComponents() {
+        assertThat(reply("Usual")).isEqualTo("{'Waived':'INSTANCE'}");
+    }
+
+    @Test
+    void longBytesArePrintedInFull() {
+        int length = (2 << 20) + 1;
+        assertThat(reply("Scan", "{'length':" + length + "}").length()).isEqualTo("{'hex':''}".length() + 2 * length);
+    }
+
+    @Test
+    void aConstructorThatNeedsARealStoreGetsAdvice() {
+        assertThat(call(EagerShop.class.getName()).exits(2).err()).contains("NullPointerException", "KeyedStore");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -190,6 +228,8 @@ class CallTest {
                 "Add | {'item':'a','count':1} {} | exactly one request",
                 "Add | null | exactly one request",
                 "Add | {item:a} | the JSON is malformed",
+                "Rate | {'votes':{'200':{}}} | out of range",
+                "Rate | {'votes':{'-1':{'1e99':1}}} | out of range",
                 "Tune | {'level':200} | out of range",
                 "Weigh | {'parcel':{'weight':1e999}} | out of range",
                 "Weigh | {'parcel':{'code':{'hex':'xy'}}} | field parcel.code",

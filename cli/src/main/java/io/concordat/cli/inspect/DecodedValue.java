@@ -46,10 +46,12 @@ public final class DecodedValue {
         if (value == null || value instanceof Boolean) {
             return value;
         } else if (value instanceof Enum<?> constant) {
-            return constant.name();
+            return isReply ? named(constant.getDeclaringClass(), constant.name()) : constant.name();
         } else if (value instanceof byte[] bytes) {
-            return ShownBytes.textOrHex(Bytes.wrap(bytes));
-        } else if (value instanceof Bytes || value instanceof ByteString) {
+            return bytes(Bytes.wrap(bytes));
+        } else if (value instanceof Bytes bytes) {
+            return bytes(bytes);
+        } else if (value instanceof ByteString) {
             return ShownFields.of(value);
         } else if (value instanceof Optional<?> optional) {
             return item(optional.orElse(null), depth + 1);
@@ -72,9 +74,17 @@ public final class DecodedValue {
         } else if (value instanceof EnumValueDescriptor || isOfJdk(value.getClass())) {
             return value instanceof Number number ? ShownBytes.number(number) : value.toString();
         }
-        Object fields = object(fields(value), depth);
-        boolean isCase = Stream.of(value.getClass().getInterfaces()).anyMatch(Class::isSealed);
-        return isCase ? Map.of(value.getClass().getSimpleName(), fields) : fields;
+        return named(value.getClass(), object(fields(value), depth));
+    }
+
+    /** Only the name tells the cases of a sealed interface apart. */
+    private static Object named(Class<?> type, Object content) {
+        boolean isCase = Stream.of(type.getInterfaces()).anyMatch(Class::isSealed);
+        return isCase ? Map.of(type.getSimpleName(), content) : content;
+    }
+
+    private Object bytes(Bytes bytes) {
+        return isReply && bytes.length() > ShownBytes.MAX_BYTES ? Map.of("hex", bytes.toHex()) : ShownBytes.textOrHex(bytes);
     }
 
     private Object array(Object array, int depth) throws IOException, IllegalAccessException {
@@ -88,7 +98,7 @@ public final class DecodedValue {
     private Object object(Map<?, ?> map, int depth) throws IOException, IllegalAccessException {
         Map<String, @Nullable Object> shown = new LinkedHashMap<>();
         for (Map.Entry<?, ?> entry : map.entrySet()) {
-            Object key = item(entry.getKey(), depth + 1);
+            Object key = item(entry.getKey() instanceof Enum<?> constant ? constant.name() : entry.getKey(), depth + 1);
             shown.put(key instanceof Map<?, ?> ? Json.of(key) : String.valueOf(key), item(entry.getValue(), depth + 1));
         }
         return shown;

@@ -12,6 +12,7 @@ import io.concordat.cli.proof.WriteOptions;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.simulation.internal.machines.SimulatedKeyedStore;
+import java.lang.reflect.InvocationTargetException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +96,15 @@ public final class CallCommand implements Callable<Integer> {
                     "--group with the group of a --machine, or with one --type");
         }
         List<Supplier<StateMachine>> versions = MachineVersions.of(chosen);
-        return versions.get(versions.size() - 1).get();
+        try {
+            return versions.get(versions.size() - 1).get();
+        } catch (IllegalStateException e) {
+            Throwable cause = e.getCause() instanceof InvocationTargetException thrown ? thrown.getCause() : e.getCause();
+            throw CommandFailed.usage(
+                    e.getMessage() + ": " + cause,
+                    "a constructor that works outside a node. It gets null for a RocksDbStore, so use the store"
+                            + " only from open on, or declare it as a KeyedStore");
+        }
     }
 
     private void query(CalledMachine<?> machine, Bytes query) {

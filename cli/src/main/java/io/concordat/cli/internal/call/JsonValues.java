@@ -52,6 +52,17 @@ final class JsonValues extends SimpleModule {
         addDeserializer(
                 byte[].class, reader((parser, context) -> bytes(parser, context).toArray(), null));
         addKeyDeserializer(Bytes.class, keyReader(Bytes::utf8));
+        // Jackson parses the keys of maps without asking CheckedNumbers.
+        addKeyDeserializer(Byte.class, keyReader(Byte::valueOf));
+        addKeyDeserializer(Float.class, keyReader(key -> inRange(key, Float.valueOf(key))));
+        addKeyDeserializer(Double.class, keyReader(key -> inRange(key, Double.valueOf(key))));
+    }
+
+    private static Number inRange(String text, Number parsed) {
+        if (Double.isInfinite(parsed.doubleValue()) && !text.equals(parsed.toString())) {
+            throw new IllegalArgumentException(text + " is out of range");
+        }
+        return parsed;
     }
 
     /** Null for any other type. */

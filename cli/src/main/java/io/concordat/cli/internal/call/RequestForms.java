@@ -54,6 +54,10 @@ final class RequestForms {
     }
 
     Object read(Class<?> type, String json) {
+        // Kotlin has no record without components, so such a request is an enum with one constant.
+        if (type.isEnum() && type.getEnumConstants().length == 1 && json.equals("{}")) {
+            return type.getEnumConstants()[0];
+        }
         try (JsonParser parser = new CheckedNumbers(mapper.createParser(json))) {
             Object request = mapper.readValue(parser, type);
             if (request == null || parser.nextToken() != null) {
