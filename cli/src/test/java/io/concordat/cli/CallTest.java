@@ -13,10 +13,10 @@ import io.concordat.api.StateMap;
 import io.concordat.bytes.Bytes;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.PortAllocator;
+import io.concordat.node.RocksDbStore;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordMachine;
 import io.concordat.records.Since;
-import io.concordat.node.RocksDbStore;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -154,7 +154,8 @@ class CallTest {
         Ran.concordat(
                         "init",
                         directory.resolve(name).toString(),
-                        "--nodes=1", "--set=limits.command-bytes=3MiB",
+                        "--nodes=1",
+                        "--set=limits.command-bytes=3MiB",
                         "--group=shop",
                         "--base-port=" + PortAllocator.freeRun(10))
                 .exits(0);
@@ -234,7 +235,9 @@ class CallTest {
                 "Weigh | {'parcel':{'weight':1e999}} | out of range",
                 "Weigh | {'parcel':{'code':{'hex':'xy'}}} | field parcel.code",
                 "Weigh | {'parcel':{'prices':{'today':1}}} | ISO 8601",
-                "Place | {'order':{'id':''}} | field order.id: the value does not fit",
+                "Place | {'order':{'id':''}} | field order.id: Invalid UUID",
+                "Place | {'order':{'id':'abcdefghijklmnopqrstuv=='}} | field order.id: Invalid UUID",
+                "Rate | {'votes':{'1':{},'01':{}}} | must be written as '1'",
                 "Place | {'order':{'at':'noon'}} | ISO 8601",
                 "Place | {'order':{'size':0}} | field order.size: the value does not fit",
                 "Place | {'order':{'payment':{'Cash':{}}}} | there is no case Cash"

@@ -84,7 +84,9 @@ public final class DecodedValue {
     }
 
     private Object bytes(Bytes bytes) {
-        return isReply && bytes.length() > ShownBytes.MAX_BYTES ? Map.of("hex", bytes.toHex()) : ShownBytes.textOrHex(bytes);
+        return isReply && bytes.length() > ShownBytes.MAX_BYTES
+                ? Map.of("hex", bytes.toHex())
+                : ShownBytes.textOrHex(bytes);
     }
 
     private Object array(Object array, int depth) throws IOException, IllegalAccessException {

@@ -101,7 +101,10 @@ class SettingsChangeTest {
                         .objects();
                 assertThat(saved).hasSize(3).allMatch(node -> (Long) node.get("index") >= ofTheLeader);
             }
-            assertThat(cluster.json("snapshot save --all --timeout 20s").exits(0).err().lines())
+            assertThat(cluster.json("snapshot save --all --timeout 20s")
+                            .exits(0)
+                            .err()
+                            .lines())
                     .as("one warning for all idle members, or none if an election has changed the group")
                     .filteredOn(line -> line.contains("not changed since"))
                     .hasSizeLessThan(2);

@@ -99,7 +99,8 @@ public final class CallCommand implements Callable<Integer> {
         try {
             return versions.get(versions.size() - 1).get();
         } catch (IllegalStateException e) {
-            Throwable cause = e.getCause() instanceof InvocationTargetException thrown ? thrown.getCause() : e.getCause();
+            Throwable cause =
+                    e.getCause() instanceof InvocationTargetException thrown ? thrown.getCause() : e.getCause();
             throw CommandFailed.usage(
                     e.getMessage() + ": " + cause,
                     "a constructor that works outside a node. It gets null for a RocksDbStore, so use the store"

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,13 @@ final class JsonValues extends SimpleModule {
                     new OptionalKind(long.class, OptionalLong.empty(), value -> OptionalLong.of((long) value)),
             OptionalDouble.class,
                     new OptionalKind(double.class, OptionalDouble.empty(), value -> OptionalDouble.of((double) value)));
+
+    private static final Map<Class<?>, Function<String, Object>> EXACT_KEYS = Map.of(
+            Byte.class, Byte::valueOf,
+            Short.class, Short::valueOf,
+            Integer.class, Integer::valueOf,
+            Long.class, Long::valueOf,
+            UUID.class, UUID::fromString);
 
     private record OptionalKind(Class<?> content, Object empty, Function<Object, Object> present) {
         JavaType contentOf(JavaType type) {
@@ -51,11 +59,23 @@ final class JsonValues extends SimpleModule {
         addDeserializer(Bytes.class, reader(JsonValues::bytes, null));
         addDeserializer(
                 byte[].class, reader((parser, context) -> bytes(parser, context).toArray(), null));
+        addDeserializer(
+                UUID.class,
+                reader((parser, context) -> exactly(context.readValue(parser, String.class), UUID::fromString), null));
         addKeyDeserializer(Bytes.class, keyReader(Bytes::utf8));
         // Jackson parses the keys of maps without asking CheckedNumbers.
-        addKeyDeserializer(Byte.class, keyReader(Byte::valueOf));
+        EXACT_KEYS.forEach((type, parse) -> addKeyDeserializer(type, keyReader(key -> exactly(key, parse))));
         addKeyDeserializer(Float.class, keyReader(key -> inRange(key, Float.valueOf(key))));
         addKeyDeserializer(Double.class, keyReader(key -> inRange(key, Double.valueOf(key))));
+    }
+
+    /** Another spelling may be a typing error, and the keys "1" and "01" would silently replace each other. */
+    private static <T> T exactly(String text, Function<String, T> parse) {
+        T value = parse.apply(text);
+        if (!String.valueOf(value).equalsIgnoreCase(text)) {
+            throw new IllegalArgumentException("'" + text + "' must be written as '" + value + "'");
+        }
+        return value;
     }
 
     private static Number inRange(String text, Number parsed) {
