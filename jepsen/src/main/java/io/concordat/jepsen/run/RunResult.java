@@ -74,7 +74,8 @@ public record RunResult(
                 .distinct()
                 .forEach(parts::add);
         clientErrors.forEach((error, count) -> {
-            if (error.endsWith(" failed: FAILED")) {
+            // The codes of a command and of a query.
+            if (error.endsWith(" failed: FAILED") || error.endsWith(" failed: INTERNAL")) {
                 parts.add(count + " calls of '" + error.split(" ", 2)[0]
                         + "' in which the state machine threw. The nodes log the stack trace");
             }

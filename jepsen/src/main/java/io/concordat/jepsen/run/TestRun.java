@@ -310,6 +310,9 @@ public final class TestRun {
             reasons.add(end.failure());
         }
         // A run in which nothing was done is no proof.
+        if (log.eventCount() == 0) {
+            reasons.add("the run ended before its first operation");
+        }
         Set<String> answered = history.operations().stream()
                 .filter(Operation::completed)
                 .map(Operation::f)

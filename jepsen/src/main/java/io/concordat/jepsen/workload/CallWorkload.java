@@ -3,6 +3,7 @@ package io.concordat.jepsen.workload;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
+import io.concordat.error.ErrorCode;
 import io.concordat.jepsen.check.internal.Quotations;
 import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.model.Model;
@@ -50,7 +51,11 @@ record CallWorkload(
     private static final int LONGEST_MILLIS = 5_000;
 
     /** @param readOnly whether it has no effect, so that one without an answer counts as failed */
-    record Call(String f, @Nullable Object key, @Nullable Object value, boolean readOnly) {}
+    record Call(String f, @Nullable Object key, @Nullable Object value, boolean readOnly) {
+        String describe() {
+            return value == null ? f : f + " " + Quotations.printable(Edn.write(value));
+        }
+    }
 
     /** How a call ended. */
     sealed interface Answer {
@@ -157,15 +162,24 @@ record CallWorkload(
         }
 
         private boolean readBack(OperationRecorder recorder, Call call) throws InterruptedException {
+            boolean alwaysThrew = true;
             for (int attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
-                if (perform(recorder, call)) {
+                Answer answer = perform(recorder, call);
+                if (answer instanceof Answer.Ok) {
                     return true;
                 }
+                alwaysThrew &= answer.equals(new Answer.Refused(ErrorCode.INTERNAL.name()));
+            }
+            if (alwaysThrew) {
+                // Waiting does not help, and the exception may hide a lost value.
+                throw new IllegalStateException(
+                        "not everything could be read back, because the state machine throws in " + call.describe()
+                                + ". The nodes log its stack trace. Let a query return its refusal as a reply");
             }
             return false;
         }
 
-        private boolean perform(OperationRecorder recorder, Call call) throws InterruptedException {
+        private Answer perform(OperationRecorder recorder, Call call) throws InterruptedException {
             OperationRecorder.Open open = recorder.invoke(call.f(), call.key(), call.value());
             Answer answer;
             try {
@@ -178,14 +192,11 @@ record CallWorkload(
                 throw e;
             } catch (RuntimeException | AssertionError e) {
                 open.unknown("the workload threw");
-                String argument = call.value() == null ? "" : " " + Quotations.printable(Edn.write(call.value()));
-                throw new IllegalStateException("in " + call.f() + argument + ": " + e.getMessage(), e);
+                throw new IllegalStateException("in " + call.describe() + ": " + e.getMessage(), e);
             }
             if (answer instanceof Answer.Ok ok) {
                 open.ok(ok.value());
-                return true;
-            }
-            if (answer instanceof Answer.Refused refused) {
+            } else if (answer instanceof Answer.Refused refused) {
                 open.fail(refused.reason());
             } else if (answer instanceof Answer.Unknown unknown) {
                 if (call.readOnly()) {
@@ -194,7 +205,7 @@ record CallWorkload(
                     open.unknown(unknown.reason());
                 }
             }
-            return false;
+            return answer;
         }
     }
 }

@@ -6,15 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.cluster.LinkConditions;
 import io.concordat.jepsen.history.HistoryFile;
+import io.concordat.jepsen.model.Model;
 import io.concordat.jepsen.run.AuctionMachine.Bid;
 import io.concordat.jepsen.run.AuctionMachine.Lot;
 import io.concordat.jepsen.run.AuctionMachine.Request;
 import io.concordat.jepsen.run.AuctionMachine.Show;
 import io.concordat.jepsen.workload.ClusterWorkload;
+import io.concordat.jepsen.workload.OperationRecorder;
 import io.concordat.jepsen.workload.ServiceWorkload;
 import io.concordat.jepsen.workload.TypedCall;
 import io.concordat.jepsen.workload.TypedWorkload;
 import io.concordat.node.PortAllocator;
+import io.concordat.remote.ClusterConnection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,6 +46,29 @@ class TypedRunTest {
         @Override
         Lot show(String lot) {
             return shown.computeIfAbsent(lot, super::show);
+        }
+    }
+
+    static final class ThrowingQuery extends AuctionMachine {
+        @Override
+        Lot show(String lot) {
+            throw new IllegalArgumentException("there is no " + lot);
+        }
+    }
+
+    private record Idle(String name, List<String> services, Model<?> model)
+            implements ClusterWorkload, ClusterWorkload.WorkloadClient {
+        @Override
+        public WorkloadClient open(ClusterConnection connection) {
+            return this;
+        }
+
+        @Override
+        public void act(OperationRecorder recorder, Random random) {}
+
+        @Override
+        public boolean readBack(OperationRecorder recorder) {
+            return true;
         }
     }
 
@@ -178,6 +204,22 @@ class TypedRunTest {
                 .singleElement()
                 .asString()
                 .contains("offer 42", "cannot decode", "(TypedRunTest.java:");
+    }
+
+    @Test
+    void aQueryThatThrowsIsNamedAndEndsTheFinalReads() throws Exception {
+        RunResult result =
+                run(1, TypedWorkload.of(ThrowingQuery.class, AuctionMachine.CODEC, random -> new Show("vase")), 10);
+        assertThat(result.validity()).isEqualTo(Validity.UNKNOWN);
+        assertThat(result.reasons()).singleElement().asString().contains("the state machine throws", "Show[lot=vase]");
+        assertThat(result.unchecked()).anyMatch(part -> part.contains("'Show' in which the state machine threw"));
+    }
+
+    @Test
+    void aRunWithoutOperationsIsUndecided() throws Exception {
+        RunResult result = run(1, new Idle("idle", List.of("counter"), new OwnMachineTest.Maximum()), 0);
+        assertThat(result.validity()).isEqualTo(Validity.UNKNOWN);
+        assertThat(result.reasons()).containsExactly("the run ended before its first operation");
     }
 
     @Test
