@@ -13,6 +13,7 @@ import io.concordat.api.Codec;
 import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
 import io.concordat.api.OutboxRelay;
+import io.concordat.api.OutcomeException;
 import io.concordat.api.TypedGroup;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -27,8 +28,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -138,6 +141,50 @@ class RelayTest {
 
         eventually("the last message arrives", () -> received.contains(5L));
         assertThat(received).containsExactly(1L, 2L, 4L, 5L);
+    }
+
+    @Test
+    void anAcknowledgementKeepsItsPlaceBehindABacklogThatOutlastsTheTimeout(@TempDir Path home) throws Exception {
+        CompletableFuture<Boolean> backlogEnds = new CompletableFuture<>();
+        List<Long> acknowledged = new CopyOnWriteArrayList<>();
+        try (Node alone = Concordat.node(home)
+                .raft("one=127.0.0.1:" + PortAllocator.freeRun(2))
+                .set("client.timeout", "100ms")
+                .host("shop", () -> new Shipping() {
+                    @Override
+                    List<Parcel> pack(Order order) {
+                        return order.id().equals("slow") && backlogEnds.join() ? List.of() : super.pack(order);
+                    }
+                })
+                .start()) {
+            var hasty = alone.group("shop", Shipping.CODEC);
+            var patient = hasty.within(Duration.ofMinutes(2));
+            patient.call(new Order("a")).get();
+            var relay = OutboxRelay.of(Shipping.CODEC, "out", Shipping.PARCELS, through -> {
+                var unused = patient.call(new Order("slow"));
+                acknowledged.add(through);
+                return new Sent(through);
+            });
+            LeaderTask task = relay.task(alone, "shop", (number, parcel) -> received.add(number));
+            AtomicInteger runs = new AtomicInteger();
+            alone.whileLeading("shop", fence -> {
+                runs.incrementAndGet();
+                task.run(fence);
+            });
+            try {
+                eventually("the relay acknowledges", () -> !acknowledged.isEmpty());
+                for (int i = 0; i < 3; i++) {
+                    assertThatThrownBy(hasty.call(new Sent(0))::join).hasCauseInstanceOf(OutcomeException.class);
+                }
+            } finally {
+                backlogEnds.complete(true);
+            }
+            patient.call(new Order("b")).get();
+
+            eventually("the next message is acknowledged", () -> acknowledged.contains(2L));
+            assertThat(acknowledged).containsExactly(1L, 2L);
+            assertThat(runs).hasValue(1);
+        }
     }
 
     @Test

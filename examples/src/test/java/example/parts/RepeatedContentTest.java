@@ -8,6 +8,7 @@ import example.parts.Orders.Request;
 import example.parts.Orders.Several;
 import io.concordat.api.Codec;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,37 @@ class RepeatedContentTest {
         calls.clientVersion = "2";
 
         assertThat(calls.submit(new Place("a", 0, 3))).isEqualTo(Orders.REUSED);
+    }
+
+    @Test
+    void aComponentThatIsAddedWithSinceLeavesTheStateAsTheOlderProgramHasIt() throws Exception {
+        Hash ofOlderProgram = stateAfterAnOrder(new OneFormat("1"));
+        assertThat(stateAfterAnOrder(Orders.CODEC.requests())).isEqualTo(ofOlderProgram);
+        assertThat(stateAfterAnOrder(new OneFormat("2"))).as("without Since").isNotEqualTo(ofOlderProgram);
+    }
+
+    private static Hash stateAfterAnOrder(Codec<Request> requests) throws Exception {
+        DirectCalls member = new DirectCalls();
+        member.activate(new Orders("1", Orders.RETENTION, requests));
+        member.submit(ORDER);
+        return member.state.root();
+    }
+
+    @Test
+    void sinceIsNeededForOneRetentionAfterTheUpgrade() throws Exception {
+        Reply first = calls.submit(ORDER);
+        upgradeTo(Orders.CODEC.requests());
+        calls.clientVersion = "2";
+        calls.now = Orders.RETENTION.toNanos() - 1;
+        Place later = new Place("b", 0);
+        Reply second = calls.submit(later);
+        assertThat(calls.submit(ORDER)).isEqualTo(first);
+
+        upgradeTo(new OneFormat("2"));
+        assertThat(calls.submit(ORDER)).as("dropped too early").isEqualTo(Orders.REUSED);
+        calls.now++;
+        assertThat(calls.submit(ORDER).count()).isEqualTo(3);
+        assertThat(calls.submit(later)).isEqualTo(second);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import example.parts.Orders.Place;
 import example.parts.Orders.Reply;
+import example.parts.Orders.Several;
 import io.concordat.api.Command;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateRequests;
@@ -12,6 +13,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -73,6 +75,34 @@ class RequestIdsTest {
         calls.caller = "shop-2";
         calls.now++;
         assertThat(calls.submit(ORDER)).isEqualTo(first);
+    }
+
+    @Test
+    void anItemCanBeRepeatedAloneOnlyIfItHadACommandOfItsOwn() throws Exception {
+        calls.activate(new Orders() {
+            private StateRequests<Request, Reply> requests;
+
+            @Override
+            public void open(KeyedState state) {
+                super.open(state);
+                requests = new StateRequests<>(state, "ids", this, RETENTION);
+            }
+
+            @Override
+            protected Reply execute(Request request, Command context) {
+                Reply last = DONE;
+                for (String id : ((Several) request).ids()) {
+                    last = requests.once(id, context, REUSED, () -> new Reply(calls.now, Map.of()));
+                }
+                return last;
+            }
+        });
+        calls.submit(new Several(List.of("a", "b")));
+        Reply alone = calls.submit(new Several(List.of("c")));
+        calls.now++;
+
+        assertThat(calls.submit(new Several(List.of("b")))).isEqualTo(Orders.REUSED);
+        assertThat(calls.submit(new Several(List.of("c")))).isEqualTo(alone);
     }
 
     @Test

@@ -46,6 +46,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,6 +188,18 @@ class FastCommandTest {
         assertThat(applier.applied()).isEqualTo(index);
     }
 
+    @Test
+    void theMetricsFollowALoopThatIsTooBusyForItsTimers() {
+        opened();
+        nanosPerCommand = 600_000_000;
+        for (int number = 1; number < 10; number += 2) {
+            commit(ContractNode.commands(ContractNode.CLIENT, number, "long"));
+            commit(ContractNode.commands(ContractNode.CLIENT, number + 1, "long"));
+            loop.runAll();
+            assertThat(applier.metrics()).containsEntry("now", (number + 1) * nanosPerCommand);
+        }
+    }
+
     private void commitFast(long first, int count) {
         commit(ContractNode.commands(
                 ContractNode.CLIENT, first, Collections.nCopies(count, "fast").toArray(String[]::new)));
@@ -294,6 +309,11 @@ class FastCommandTest {
         @Override
         public Bytes query(Query query) {
             return query.bytes();
+        }
+
+        @Override
+        public SortedMap<String, Long> metrics() {
+            return new TreeMap<>(Map.of("now", now));
         }
 
         @Override
