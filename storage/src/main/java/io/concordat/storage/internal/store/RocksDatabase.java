@@ -152,7 +152,7 @@ final class RocksDatabase implements StoreDatabase {
 
     @Override
     public void offer(Runnable help) {
-        SpareCores.IF_IDLE.execute(help);
+        SpareCores.offer(help);
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 final class SpareCores {
     private static final int THREADS = Math.min(8, Runtime.getRuntime().availableProcessors() - 1);
 
-    static final Executor IF_IDLE = THREADS == 0
+    private static final Executor IF_IDLE = THREADS == 0
             ? task -> {}
             : new ThreadPoolExecutor(
                     0,
@@ -21,6 +21,14 @@ final class SpareCores {
                     new ThreadPoolExecutor.DiscardPolicy());
 
     private SpareCores() {}
+
+    static void offer(Runnable help) {
+        try {
+            IF_IDLE.execute(help);
+        } catch (OutOfMemoryError noThread) {
+            // The process has reached its limit of threads. The caller does the work itself.
+        }
+    }
 
     private static Thread thread(Runnable task) {
         // It serves other groups too, so it inherits no thread-local value of the command that has started it.
