@@ -1,13 +1,18 @@
 package io.concordat.jepsen.internal;
 
 import io.concordat.api.StateMachine;
+import io.concordat.api.TypedStateMachine;
 import io.concordat.node.NodeMain;
 import io.concordat.node.RocksDbStores;
+import io.concordat.node.internal.local.TranscriptFile;
+import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -50,13 +55,23 @@ public record TestedMachine(Class<? extends StateMachine> type, boolean onDisk) 
         SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
         if (isHostedHere()) {
             TestedMachine machine = new TestedMachine(load(System.getProperty(TYPE)), Boolean.getBoolean(ON_DISK));
-            machines.put(
-                    GROUP,
-                    machine.onDisk
-                            ? new RocksDbStores(home.resolve(STORES)).onDisk(GROUP, machine::create)
-                            : machine::create);
+            Supplier<StateMachine> hosted = machine.onDisk
+                    ? new RocksDbStores(home.resolve(STORES)).onDisk(GROUP, machine::create)
+                    : machine::create;
+            machines.put(GROUP, TranscriptFile.recording(home, hosted));
         }
         return machines;
+    }
+
+    /** The first values in which the nodes with these directories have differed. It only explains a verdict. */
+    public Optional<String> differingValues(Map<Integer, Path> homes) {
+        try {
+            return create() instanceof TypedStateMachine<?, ?> typed
+                    ? TranscriptFile.difference(GROUP, TypedStateMachine.codecsOf(typed), homes)
+                    : Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            return Optional.of("The differing values cannot be shown: " + e);
+        }
     }
 
     private static Class<? extends StateMachine> load(String name) {

@@ -86,7 +86,7 @@ public record RunResult(
     /** Fails unless the run is valid, and says where to look. For tests, with or without a model. */
     public void assertValid() {
         if (validity != Validity.VALID) {
-            String invalid = hasModel() ? "not linearizable" : "invalid";
+            String invalid = judgement.validity() == Validity.INVALID ? "not linearizable" : "invalid";
             throw new AssertionError(workload + " on " + plan.protocol() + " is "
                     + (validity == Validity.INVALID ? invalid : "undecided")
                     + " (seed " + plan.seed() + "): " + String.join("\n", reasons) + "\nsee "

@@ -36,7 +36,6 @@ final class StateEvidence {
                 ? Optional.empty()
                 : Optional.of("the nodes' states differed: " + String.join(", ", found)
                         + ". Look for what is not deterministic in the state machine: hash order, the wall clock,"
-                        + " random numbers, or a field that is not part of the state. To look for the entries, compare"
-                        + " the nodes with `concordat inspect state --at INDEX --entries`");
+                        + " random numbers, or a field that is not part of the state.");
     }
 }

@@ -27,6 +27,7 @@ import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -270,6 +272,9 @@ public final class TestRun {
         if (!end.difference().isEmpty()) {
             violations.add(end.difference());
         }
+        if (log.difference().isPresent() || !end.difference().isEmpty()) {
+            differingValues().ifPresent(violations::add);
+        }
         List<String> names =
                 plan.nemeses().stream().map(s -> s.nemesis().name()).distinct().toList();
         Map<String, FaultImpact.Count> counts =
@@ -293,6 +298,18 @@ public final class TestRun {
                 counts,
                 log.clientErrors(),
                 (System.nanoTime() - began) / 1e9);
+    }
+
+    @SuppressWarnings("deprecation") // That method is meant for this class.
+    private Optional<String> differingValues() {
+        Map<Integer, Path> homes = new HashMap<>();
+        for (int node = 1; node <= plan.nodes(); node++) {
+            homes.put(node, plan.directory().resolve("cluster").resolve(TestedCluster.node(node)));
+        }
+        homes.keySet().removeAll(corrupted.get());
+        return workload instanceof TypedWorkload<?, ?> typed
+                ? typed.machine().differingValues(homes)
+                : Optional.empty();
     }
 
     private List<String> undecided(

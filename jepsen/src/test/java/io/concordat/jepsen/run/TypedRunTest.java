@@ -185,10 +185,12 @@ class TypedRunTest {
     }
 
     private void endsWithDifferentStates(Class<? extends AuctionMachine> machine) throws Exception {
-        RunResult result =
-                run(3, TypedWorkload.of(machine, AuctionMachine.CODEC, random -> new Bid("id", "lot", 1)), NO_LIMIT);
+        var workload = TypedWorkload.of(machine, AuctionMachine.CODEC, random -> new Bid("id", "lot", 1));
+        RunResult result = run(3, workload.checkedBy(0, (state, call) -> state), NO_LIMIT);
         assertThat(result.validity()).isEqualTo(Validity.INVALID);
-        assertThat(result.reasons()).singleElement().asString().contains("states differed", "from node");
+        assertThat(result.reasons()).hasSize(2).first().asString().contains("states differed", "from node");
+        assertThatThrownBy(result::assertLinearizable)
+                .hasMessageContainingAll("is invalid", "first differ after", " is 'lot", ", but 'lot", "Bid[id=id");
         assertThat(result.statesEqual()).isFalse();
     }
 

@@ -34,7 +34,7 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
 
     private final StateMachine machine;
     private final int member;
-    private final WriteComparison comparison;
+    private final WriteListener comparison;
     private final Consumer<FailedCall> failures;
     private final SkipsTime time;
     private final SortedMap<Bytes, Write> writes = new TreeMap<>();
@@ -52,11 +52,7 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
     private boolean inReplica;
 
     public DiagnosedMachine(
-            StateMachine machine,
-            int member,
-            WriteComparison comparison,
-            Consumer<FailedCall> failures,
-            SkipsTime time) {
+            StateMachine machine, int member, WriteListener comparison, Consumer<FailedCall> failures, SkipsTime time) {
         this.machine = Objects.requireNonNull(machine, "the supplier of the state machine returned null");
         this.member = member;
         this.comparison = comparison;

@@ -31,7 +31,7 @@ public final class Printable {
     }
 
     /** Null for a value that cannot be decoded, or has no text of its own. */
-    private static @Nullable Bytes text(@Nullable Bytes bytes, Decoder decoder) {
+    static @Nullable Bytes text(@Nullable Bytes bytes, Decoder decoder) {
         try {
             Object value = bytes == null ? null : decoder.decode(bytes);
             if (value == null || value instanceof Bytes) {

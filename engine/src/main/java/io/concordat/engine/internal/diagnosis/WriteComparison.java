@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Compares what the members of a group write in the same call. Unlike state hashes, this shows the first key that
  * differs and the call that wrote it. Thread-safe.
  */
-public final class WriteComparison {
+public final class WriteComparison extends WriteListener {
     /** A member that lags by more than this is not compared until it has caught up. */
     private static final long KEPT_BYTES = 16 << 20;
 
@@ -102,7 +102,7 @@ public final class WriteComparison {
         return newestCommandIndex;
     }
 
-    /** Only the first {@code open} of a member is sure to find the same, empty state as that of the others. */
+    @Override
     synchronized boolean opensFirst(int member) {
         return opened.add(member);
     }
@@ -112,11 +112,13 @@ public final class WriteComparison {
         opened.add(member);
     }
 
+    @Override
     synchronized void stop() {
         stopped = true;
         first.clear();
     }
 
+    @Override
     synchronized void wrote(
             int member, Call call, @Nullable Bytes command, SortedMap<Bytes, Write> writes, @Nullable Bytes reply) {
         if (stopped) {

@@ -10,6 +10,7 @@ import io.concordat.engine.internal.diagnosis.FailedCall;
 import io.concordat.engine.internal.diagnosis.Printable;
 import io.concordat.engine.internal.diagnosis.RecordFormats;
 import io.concordat.engine.internal.diagnosis.WriteComparison;
+import io.concordat.engine.internal.diagnosis.WriteTranscript;
 import io.concordat.node.TestCluster;
 import io.concordat.runtime.internal.RepliesByRequest;
 import io.concordat.runtime.internal.SavedText;
@@ -22,6 +23,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -75,6 +77,11 @@ public final class GroupDiagnosis {
         }
         return () ->
                 new DiagnosedMachine(machines.get(), member, writes, this::failed, time).reportingFormatsTo(formats);
+    }
+
+    /** For members in other processes. */
+    void replay(SortedMap<Integer, List<String>> transcripts) {
+        WriteTranscript.replay(transcripts, writes);
     }
 
     /** As {@link TestCluster#assertCompatibleRecords}. */
