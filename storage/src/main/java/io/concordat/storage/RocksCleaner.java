@@ -40,7 +40,7 @@ final class RocksCleaner implements AutoCloseable {
 
     private static final int PAUSE_FACTOR = 20;
 
-    /** Less is not worth copying records for, and less free space is not used. */
+    /** So few bytes are cheap to copy, and not worth copying more for. Less free space is not used. */
     private static final long SLACK_BYTES = 8 << 20;
 
     private final RocksDB db;
@@ -149,7 +149,10 @@ final class RocksCleaner implements AutoCloseable {
         // The groups of a node share blob files, so one batch of an idle group can keep a whole file.
         long garbage = db.getLongProperty("rocksdb.live-blob-file-garbage-size");
         long live = db.getLongProperty("rocksdb.live-blob-file-size") - garbage;
-        if (garbage > Math.max(live, SLACK_BYTES) && hasRoomFor(live + tables)) {
+        // A small log is cheap to copy, and its garbage may be a value that an operator must erase.
+        boolean small = live + db.getLongProperty("rocksdb.live-sst-files-size") <= SLACK_BYTES;
+        long tolerated = small ? 0 : Math.max(live, SLACK_BYTES);
+        if (garbage > tolerated && hasRoomFor(live + tables)) {
             copyLiveBlobs(true);
             try {
                 db.compactRange(db.getDefaultColumnFamily(), null, null, compaction);

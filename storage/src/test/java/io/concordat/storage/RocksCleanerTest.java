@@ -8,6 +8,7 @@ import io.concordat.engine.disk.Completion.Awaited;
 import io.concordat.engine.disk.KeyValueStore.Change;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -69,6 +70,27 @@ class RocksCleanerTest {
 
             assertThat(bytes(log)).isLessThan(1 << 20);
             assertThat(store.get(key(count))).isEqualTo(value);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {RocksStore.BLOB_BYTES / 2, 2 * RocksStore.BLOB_BYTES})
+    void aSmallLogErasesADeletedValueThatSharesItsFileWithALiveOne(int size, @TempDir Path home) throws Exception {
+        Path log = home.resolve("log");
+        String secret = "personal data";
+        Bytes kept = Bytes.wrap(new byte[2 * size]);
+        try (RocksStore store = RocksStore.open(log, false)) {
+            write(store, new Change.Put(key(1), Bytes.utf8(secret + ".".repeat(size))));
+            write(store, new Change.Put(key(2), kept));
+            flush(store);
+            write(store, new Change.DeleteRange(key(0), key(2)));
+            flush(store);
+            flush(store);
+            assertThat(store.get(key(2))).isEqualTo(kept);
+        }
+
+        for (File file : Objects.requireNonNull(log.toFile().listFiles())) {
+            assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain(secret);
         }
     }
 
