@@ -48,7 +48,7 @@ class ThinLinkTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aClientSeesAnAnswerInTransitFromItsFirstBytesToItsLast(boolean tls) throws Exception {
+    void aClientSeesAPartialAnswerAndAnUnansweredUploadInTransit(boolean tls) throws Exception {
         try (TestCluster cluster = new TestCluster(tls, 2)) {
             NettyTransport node = cluster.bound(cluster.config(2));
             node.start(two, two);
@@ -68,6 +68,15 @@ class ThinLinkTest {
 
             relay.packetsBack.release(TcpProxy.PLENTY);
             one.await("received");
+            TestCluster.await(() -> !link.inTransit());
+
+            relay.packets.drainPermits();
+            // So small that the socket stays writable.
+            link.send(Frame.of(Frame.Kind.BUNDLE, 0, Bytes.EMPTY, Bytes.wrap(new byte[20_000])));
+            TestCluster.await(link::inTransit);
+
+            relay.packets.release(TcpProxy.PLENTY);
+            client.send(Frame.of(Frame.Kind.STATUS_REPLY, 0, Bytes.EMPTY, Bytes.EMPTY));
             TestCluster.await(() -> !link.inTransit());
         }
     }
