@@ -183,7 +183,8 @@ class SimulatedUpgradeTest {
     void aRefusedUpgradeFailsWithItsReason() {
         Simulation backToTheHeap =
                 calm(Simulation.onDisk(version("1"))).upgradeTo(version("3")).time(Duration.ofSeconds(1));
-        assertThat(backToTheHeap.run(1).violations().get(0).toString()).contains("upgrades-succeed", "durableStore()");
+        assertThat(backToTheHeap.run(1).violations().get(0).toString())
+                .contains("upgrades-succeed", "durableStore()", "onDisk");
     }
 
     @Test

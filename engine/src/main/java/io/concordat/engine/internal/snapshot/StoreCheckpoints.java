@@ -165,7 +165,8 @@ public final class StoreCheckpoints implements StoreKeeper {
     public void requireContinuation(@Nullable DurableStore next) throws IOException {
         DurableStore present = working;
         if (present != null && next != present) {
-            throw new IOException("all machines of a group must return the same object from durableStore()");
+            throw new IOException("all machines of a group must return the same object from durableStore()."
+                    + " If the group runs with onDisk, host every later version with onDisk and the same name too");
         }
         if (present == null && next != null) {
             requireOwn(next);
