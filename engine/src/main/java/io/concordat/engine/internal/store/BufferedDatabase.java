@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.store;
 
-import io.concordat.api.KeyRange;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
@@ -34,11 +33,6 @@ final class BufferedDatabase {
 
     /** The state at the last commit, while the database holds later writes. */
     private @Nullable SharedSnapshot committed;
-
-    /** A visitor often changes or removes the entry that it gets, which then need not be read again. */
-    private volatile @Nullable Visited visited;
-
-    private record Visited(long version, Bytes key, Bytes value) {}
 
     /** Of one key; null where it is absent. */
     private static final class Values {
@@ -83,18 +77,11 @@ final class BufferedDatabase {
     private Values values(Bytes key) throws IOException {
         Values values = buffer.get(key);
         if (values == null) {
-            values = new Values(read(key));
+            values = new Values(database.get(key));
             buffer.put(copy(key), values);
             bytes += UndoJournal.heapBytes(key, values.stored);
         }
         return values;
-    }
-
-    private @Nullable Bytes read(Bytes key) throws IOException {
-        Visited known = visited;
-        return known != null && known.version() == version && known.key().equals(key)
-                ? known.value()
-                : database.get(key);
     }
 
     private void assign(Values values, @Nullable Bytes value) {
@@ -135,20 +122,11 @@ final class BufferedDatabase {
         }
     }
 
-    /** A scan of the present state. The caller runs it exactly once, and needs no lock for that. */
-    Runnable prepareScan(KeyRange range, View.Visitor visitor) {
+    /** The present state, for a caller that closes it exactly once. */
+    View forScan() {
         flush();
         SharedSnapshot present = snapshot();
-        return () -> {
-            try (View view = new PagedView(present, latch, self -> present::release)) {
-                view.scan(range, (key, value) -> {
-                    visited = new Visited(present.version, key, value);
-                    return visitor.visit(key, value);
-                });
-            } finally {
-                visited = null;
-            }
-        };
+        return new PagedView(present, latch, view -> present::release);
     }
 
     View freezePresent() {

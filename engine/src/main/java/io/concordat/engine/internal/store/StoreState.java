@@ -173,11 +173,13 @@ public final class StoreState implements BatchedState, MoveTarget {
 
     @Override
     public void scan(KeyRange range, Visitor visitor) {
-        prepareScan(range, visitor).run();
+        try (View view = forScan()) {
+            view.scan(range, visitor);
+        }
     }
 
-    private synchronized Runnable prepareScan(KeyRange range, Visitor visitor) {
-        return database.prepareScan(range, visitor);
+    private synchronized View forScan() {
+        return database.forScan();
     }
 
     /**

@@ -2,16 +2,13 @@ package io.concordat.storage.internal.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.api.KeyRange;
 import io.concordat.api.StoreDigest;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.store.StoreState;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -47,7 +44,7 @@ class AvoidedReadsTest {
     }
 
     @Test
-    void balancesAppendedKeysAndScannedEntriesAreRarelyRead() throws RocksDBException {
+    void balancesAndAppendedKeysAreRarelyRead() throws RocksDBException {
         int rounds = 10_000;
         // The counters belong to the thread, so any database shows them.
         try (RocksDB counters = RocksDB.open(home.resolve("counters").toString())) {
@@ -58,7 +55,6 @@ class AvoidedReadsTest {
                 state.put(key(2, i % 100), key(0, i));
                 state.commit();
             }
-            state.scan(KeyRange.all(), (key, value) -> state.remove(key));
 
             assertThat(counters.getPerfContext().getFromMemtableCount()).isBetween(1L, rounds / 4L);
         }
@@ -86,20 +82,6 @@ class AvoidedReadsTest {
         StoreDigest digest = new StoreDigest();
         expected.forEach(digest::add);
         assertThat(state.summary().digest()).isEqualTo(digest.hash());
-    }
-
-    @Test
-    void aVisitorReadsItsOwnWriteAfterTheBufferWasWritten() {
-        state.put(key(1, 1), Bytes.utf8("old"));
-        List<Bytes> read = new ArrayList<>();
-
-        state.scan(KeyRange.all(), (key, value) -> {
-            state.put(key, Bytes.utf8("new"));
-            state.flush();
-            return read.add(state.get(key));
-        });
-
-        assertThat(read).containsExactly(Bytes.utf8("new"));
     }
 
     @Test
