@@ -187,6 +187,9 @@ final class BufferedDatabase {
             if (!Objects.equals(values.stored, values.present)) {
                 hashed.add(new BatchHashing.Change(key, values.stored, values.present));
                 changes.put(key, values.present);
+                if (values.stored != null && values.present != null) {
+                    database.willReplace(key, values.stored);
+                }
                 obsolete += values.stored == null ? 0 : StoreContent.length(key, values.stored);
             }
         }

@@ -18,6 +18,9 @@ public interface StoreDatabase extends EntrySource {
         return Long.MAX_VALUE;
     }
 
+    /** The next write replaces this entry. Such a key is likely to be read again. */
+    default void willReplace(Bytes key, Bytes stored) {}
+
     /** Runs optional work on another thread if one is idle, and otherwise drops it. Never blocks. */
     default void offer(Runnable help) {}
 

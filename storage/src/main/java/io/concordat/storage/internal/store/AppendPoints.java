@@ -2,8 +2,6 @@ package io.concordat.storage.internal.store;
 
 import io.concordat.bytes.Bytes;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +17,7 @@ final class AppendPoints {
     private static final int LONGEST_KEY = 256;
 
     /** A prime, so that the samples reach each of the maps that a command writes in turn. */
-    private static final int SAMPLE = 251;
+    private static final int SAMPLE = 1_021;
 
     private final List<Gap> gaps = new ArrayList<>();
     private long misses;
@@ -29,13 +27,12 @@ final class AppendPoints {
         Bytes after;
         final @Nullable Bytes before;
 
-        /** The count of misses at its last use. */
-        long used;
+        /** Whether it has spared a read since the last sample. */
+        boolean used;
 
-        Gap(Bytes after, @Nullable Bytes before, long used) {
+        Gap(Bytes after, @Nullable Bytes before) {
             this.after = after;
             this.before = before;
-            this.used = used;
         }
 
         boolean contains(Bytes key) {
@@ -46,7 +43,7 @@ final class AppendPoints {
     boolean lacks(Bytes key) {
         for (Gap gap : gaps) {
             if (gap.contains(key)) {
-                gap.used = misses;
+                gap.used = true;
                 return true;
             }
         }
@@ -60,14 +57,13 @@ final class AppendPoints {
 
     /** {@code next} is the first key after {@code missing}; null if there is none. */
     void learn(Bytes missing, @Nullable Bytes next) {
-        if (missing.length() > LONGEST_KEY || (next != null && next.length() > LONGEST_KEY)) {
+        gaps.removeIf(gap -> !gap.used);
+        gaps.forEach(gap -> gap.used = false);
+        if (gaps.size() == MOST || missing.length() > LONGEST_KEY || (next != null && next.length() > LONGEST_KEY)) {
             return;
         }
-        if (gaps.size() == MOST) {
-            gaps.remove(Collections.min(gaps, Comparator.comparingLong(gap -> gap.used)));
-        }
         // The caller may reuse its array.
-        gaps.add(new Gap(Bytes.wrap(missing.toArray()), next, misses));
+        gaps.add(new Gap(Bytes.wrap(missing.toArray()), next));
     }
 
     void stored(Bytes key) {

@@ -133,9 +133,7 @@ final class RocksDatabase implements StoreDatabase {
             return cached;
         }
         Bytes value = whileOpen(() -> wrap(rocks.get(array(key)))).orElse(null);
-        if (value != null) {
-            VALUES.add(number, key, value);
-        } else if (appends.missed()) {
+        if (value == null && appends.missed()) {
             learnGapAfter(key);
         }
         return value;
@@ -148,6 +146,11 @@ final class RocksDatabase implements StoreDatabase {
                     missing,
                     next.entries().isEmpty() ? null : next.entries().get(0).getKey());
         }
+    }
+
+    @Override
+    public void willReplace(Bytes key, Bytes stored) {
+        VALUES.add(number, key, stored);
     }
 
     @Override

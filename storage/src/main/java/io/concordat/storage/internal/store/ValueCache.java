@@ -7,7 +7,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small entries that were read lately, such as balances. RocksDB's own cache of rows does not help with these, because
+ * Small entries that are rewritten, such as balances. RocksDB's own cache of rows does not help with these, because
  * each write and flush moves them to another table. Thread-safe.
  *
  * <p>All databases share a fixed number of bytes, which the garbage collector takes back before the heap runs out.
@@ -48,7 +48,7 @@ final class ValueCache {
         }
     }
 
-    /** Keeps a value that was read because {@link #get} lacked it. */
+    /** Keeps the present value of a key, unless it is cached already. */
     void add(long database, Bytes key, Bytes value) {
         if (!fits(key, value)) {
             return;
@@ -61,7 +61,9 @@ final class ValueCache {
                 array = new byte[BUCKETS * BUCKET_BYTES];
                 segment.buckets = new SoftReference<>(array);
             }
-            insert(array, start(bucket), database, key, value);
+            if (find(array, start(bucket), database, key) < 0) {
+                insert(array, start(bucket), database, key, value);
+            }
         }
     }
 

@@ -111,7 +111,8 @@ class AvoidedReadsTest {
             if (cached != null) {
                 assertThat(cached).isEqualTo(value);
                 hits++;
-            } else if (value != null) {
+            }
+            if (value != null) {
                 cache.add(database, key(map, 0), value);
             }
             byte[] next = new byte[random.nextInt(260)];
