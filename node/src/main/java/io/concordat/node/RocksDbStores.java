@@ -50,14 +50,9 @@ public final class RocksDbStores implements Closeable {
      *
      * @param machines must make a new machine each time, with neither {@code durableStore} nor {@code freeze}
      */
-    @SuppressWarnings("ReferenceEquality")
     public Supplier<StateMachine> onDisk(String group, Supplier<? extends StateMachine> machines) {
         requireName(group);
-        StateMachine first = Objects.requireNonNull(machines.get(), "the supplier of the state machine returned null");
-        if (first == machines.get()) {
-            // The wrappers would hide that, and the trial before an upgrade would open the running machine.
-            throw new IllegalArgumentException("onDisk needs a new machine from each call, as from Ledger::new");
-        }
+        MachineOnDisk.requireNewMachines(machines);
         return () -> new MachineOnDisk(group, machines.get(), () -> of(group));
     }
 

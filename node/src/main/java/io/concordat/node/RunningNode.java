@@ -49,6 +49,7 @@ import io.concordat.node.internal.member.LastingParts;
 import io.concordat.node.internal.member.MissedMove;
 import io.concordat.node.internal.member.NetworkEpochs;
 import io.concordat.node.internal.member.NodeEpochs;
+import io.concordat.node.internal.member.NodeStores;
 import io.concordat.node.internal.member.Resignation;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.remote.ClusterConnection;
@@ -190,6 +191,7 @@ public final class RunningNode extends HostedNode {
                     catalog,
                     keys,
                     disk,
+                    NodeStores.of(data),
                     transport,
                     runtime,
                     transport.counters()::values,
@@ -496,7 +498,7 @@ public final class RunningNode extends HostedNode {
     /** Stops cleanly: the log is synced and sealed, ports and files are free when it returns. */
     @Override
     public void close() {
-        shutdown.close(jobs, this::closeClients, epochs, host, setup.runtime());
+        shutdown.close(jobs, this::closeClients, epochs, host, setup.runtime(), epochs.parts.stores());
     }
 
     private void closeClients() {
@@ -525,7 +527,8 @@ public final class RunningNode extends HostedNode {
             @Nullable NettyTransport transport,
             @Nullable RocksDisk disk,
             ThreadRuntime runtime) {
+        NodeStores stores = epochs == null ? null : epochs.parts.stores();
         // Without a seal: the data may be damaged.
-        NodeShutdown.closeEach(epochs, transport, runtime, disk == null ? null : disk::abandon);
+        NodeShutdown.closeEach(epochs, transport, runtime, stores, disk == null ? null : disk::abandon);
     }
 }

@@ -49,6 +49,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -69,7 +70,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A whole cluster inside a unit test: real replicas, in memory, without ports and files.
+ * A whole cluster inside a unit test: real replicas, in memory, without ports. Only the stores of {@link
+ * io.concordat.Concordat#onDisk} are files, in a temporary directory that {@link #close} deletes.
  *
  * <pre>{@code
  * try (TestCluster cluster = TestCluster.pbft(4).host("ledger", Ledger::new).start()) {
@@ -155,9 +157,10 @@ public final class TestCluster implements AutoCloseable {
         }
 
         /**
-         * As {@link #host}, for a machine with a {@link io.concordat.api.DurableStore}. {@code members} is called once
-         * with the number of each member, also of added ones. It opens that member's store, which the test closes
-         * after the cluster, and returns the supplier of the machines that use it.
+         * As {@link #host}, for a machine that opens its own {@link io.concordat.api.DurableStore}; {@link
+         * io.concordat.Concordat#onDisk} needs only {@code host}. {@code members} is called once with the number of
+         * each member, also of added ones. It opens that member's store, which the test closes after the cluster, and
+         * returns the supplier of the machines that use it.
          */
         public Builder hostPerMember(String name, IntFunction<Supplier<StateMachine>> members) {
             replace(name);
@@ -578,7 +581,7 @@ public final class TestCluster implements AutoCloseable {
             if (running.containsKey(member)) {
                 stop(member);
             }
-            members.remove(member);
+            Optional.ofNullable(members.remove(member)).ifPresent(TestMember::discard);
         }
         awaitEntered(without);
     }
@@ -658,5 +661,6 @@ public final class TestCluster implements AutoCloseable {
         closed = true;
         running.values().forEach(Node::close);
         running.clear();
+        members.values().forEach(TestMember::discard);
     }
 }

@@ -16,6 +16,7 @@ import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.directory.NodeKeys;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.member.LastingParts;
+import io.concordat.node.internal.member.NodeStores;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.runtime.ThreadRuntime;
@@ -44,7 +45,7 @@ final class LocalMember extends HostedNode {
     private final NodeShutdown shutdown;
 
     /** What is not the same for all members. */
-    record Own(int id, MachineCatalog machines, NodeKeys keys, Disk disk) {}
+    record Own(int id, MachineCatalog machines, NodeKeys keys, Disk disk, NodeStores stores) {}
 
     private LocalMember(LocalSetup local, LocalEpochs epochs) throws StartRefused {
         super(epochs, local.changes());
@@ -71,6 +72,7 @@ final class LocalMember extends HostedNode {
                     own.machines(),
                     own.keys(),
                     own.disk(),
+                    own.stores(),
                     local.network().transport(own.id(), runtime.newLoop("wire")),
                     runtime,
                     Collections::emptySortedMap,
@@ -81,10 +83,10 @@ final class LocalMember extends HostedNode {
             epochs.begin();
             member = new LocalMember(local, epochs);
         } catch (IOException | StartRefused | RuntimeException e) {
-            NodeShutdown.closeEach(epochs, runtime, own.disk()::abandon);
+            NodeShutdown.closeEach(epochs, runtime, own.stores(), own.disk()::abandon);
             throw refused(e);
         } catch (Error e) {
-            NodeShutdown.closeEach(epochs, runtime, own.disk()::abandon);
+            NodeShutdown.closeEach(epochs, runtime, own.stores(), own.disk()::abandon);
             throw e;
         }
         try {
@@ -149,6 +151,6 @@ final class LocalMember extends HostedNode {
 
     @Override
     public void close() {
-        shutdown.close(jobs, clients, epochs, host, setup.runtime(), callbacks::shutdown);
+        shutdown.close(jobs, clients, epochs, host, setup.runtime(), epochs.parts.stores(), callbacks::shutdown);
     }
 }

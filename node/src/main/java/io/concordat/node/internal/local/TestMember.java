@@ -13,6 +13,10 @@ import io.concordat.node.TestCluster;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.directory.NodeKeys;
 import io.concordat.node.internal.member.HostedNode;
+import io.concordat.node.internal.member.NodeStores;
+import io.concordat.node.internal.process.NodeShutdown;
+import io.concordat.storage.DurableFiles;
+import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -28,6 +32,7 @@ public final class TestMember implements LocalSite {
     private final NodeKeys keys;
     private final Function<GroupDefinition, GroupDiagnosis> diagnoses;
     private final boolean founder;
+    private final Path stores = NodeStores.temporaryPath();
     private volatile EpochHistory known;
     private @Nullable InMemoryDisk disk;
 
@@ -48,11 +53,16 @@ public final class TestMember implements LocalSite {
             } else {
                 disk = disk.reopen();
             }
-            return LocalMember.start(setup, new LocalMember.Own(id, machines, keys, disk), this);
+            return LocalMember.start(setup, new LocalMember.Own(id, machines, keys, disk, NodeStores.in(stores)), this);
         } catch (StartRefused | StorageException | ConfigRefused | MachineFailure e) {
             StartRefused why = HostedNode.refused(e);
             throw new IllegalStateException("member " + id + " does not start: " + why.getMessage(), why);
         }
+    }
+
+    /** Deletes its stores. Call it after the last stop. */
+    public void discard() {
+        NodeShutdown.closeEach(() -> DurableFiles.deleteTree(stores));
     }
 
     @Override

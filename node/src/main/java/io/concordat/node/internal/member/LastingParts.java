@@ -22,6 +22,7 @@ public record LastingParts(
         MachineCatalog machines,
         NodeKeys keys,
         Disk disk,
+        NodeStores stores,
         Transport transport,
         ThreadRuntime runtime,
         Supplier<SortedMap<String, Long>> refusals,

@@ -158,10 +158,11 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
             parts.machines().requireTypes(configuration);
             List<HostedGroup> groups = new ArrayList<>();
             for (GroupDefinition group : configuration.groups()) {
+                Supplier<StateMachine> machines = parts.machines().select(group, configuration);
                 groups.add(new HostedGroup(
                         group.id(),
                         group.name(),
-                        watched(group, parts.machines().select(group, configuration)),
+                        watched(group, parts.stores().bind(group.name(), machines)),
                         keepsChanges(group) && !newest().hasRemoved(group.id()) ? feedOf(group) : null));
             }
             Settings settings = LocalOverrides.beside(EpochSettings.of(configuration), parts.own());
@@ -202,7 +203,8 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
 
     @Override
     public final @Nullable Supplier<StateMachine> machinesOfRemoved(GroupDefinition group, Configuration last) {
-        return parts.machines().ofRemoved(group, last);
+        Supplier<StateMachine> machines = parts.machines().ofRemoved(group, last);
+        return machines == null ? null : parts.stores().bind(group.name(), machines);
     }
 
     /** The key of an earlier epoch may be deleted. Nothing needs a signature of that epoch then. */
