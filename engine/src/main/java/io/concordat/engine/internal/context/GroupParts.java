@@ -68,6 +68,11 @@ public final class GroupParts {
         conditions.onReadinessChange(this::roleChanged);
     }
 
+    /** As {@link io.concordat.engine.internal.snapshot.StoreCheckpoints#bytes}. Any thread. */
+    public long storeBytes() {
+        return snapshots.store.checkpoints().bytes();
+    }
+
     /** For calls of the state machine: one loop for each purpose, made at its first use. */
     public synchronized Loop loop(String purpose) {
         return loops.computeIfAbsent(

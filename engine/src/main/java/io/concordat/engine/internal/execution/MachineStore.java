@@ -87,7 +87,9 @@ final class MachineStore {
             if (keyed != null) {
                 keyed.commit();
             }
-            return store.summary();
+            Summary state = store.summary();
+            keeper.reached(state);
+            return state;
         });
     }
 

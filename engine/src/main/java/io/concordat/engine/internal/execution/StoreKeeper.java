@@ -25,4 +25,7 @@ public interface StoreKeeper {
 
     /** Saves the working state, for the snapshot at {@code index}. Durable when it returns. */
     void save(long index, Summary state) throws IOException;
+
+    /** The working state has this summary, after a batch or when a machine opens. Does not block. */
+    default void reached(Summary state) {}
 }

@@ -57,6 +57,7 @@ public final class StoreCheckpoints implements StoreKeeper {
     /** Kept, because its snapshot may not have begun yet. */
     private volatile String lastSaved = "";
 
+    private volatile long bytes;
     private volatile boolean stopped;
 
     public StoreCheckpoints(Bytes cluster, int group, int node) {
@@ -171,6 +172,19 @@ public final class StoreCheckpoints implements StoreKeeper {
         if (present == null && next != null) {
             requireOwn(next);
         }
+    }
+
+    @Override
+    public void reached(Summary state) {
+        bytes = state.bytes();
+    }
+
+    /**
+     * The size of the store's content after the last batch, or 0 without a store. It is what a transfer sends, so it is
+     * equal on all members, whatever their files take. Does not block.
+     */
+    public long bytes() {
+        return bytes;
     }
 
     /** Whether a machine was opened on a store. */

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.store;
 
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -17,6 +18,7 @@ public final class StoreSpace {
     private final String group;
     private volatile @Nullable StoreState store;
     private volatile boolean low;
+    private volatile OptionalLong spare = OptionalLong.empty();
 
     public StoreSpace(String group) {
         this.group = group;
@@ -31,12 +33,18 @@ public final class StoreSpace {
         return low;
     }
 
+    /** What the last {@link #check} has compared with the reserve. Empty if no store is watched. */
+    public OptionalLong spareBytes() {
+        return spare;
+    }
+
     /** Returns whether {@link #isLow} has changed. May block. For one thread. */
     public boolean check(long reserve) {
         StoreState used = store;
         boolean before = low;
         try {
-            low = used != null && used.spareBytes() < (before ? reserve + reserve / 4 : reserve);
+            spare = used == null ? OptionalLong.empty() : OptionalLong.of(used.spareBytes());
+            low = spare.orElse(Long.MAX_VALUE) < (before ? reserve + reserve / 4 : reserve);
         } catch (IOException | RuntimeException e) {
             LOG.debug("group {}: its store does not report its free space", group, e);
         }
