@@ -48,7 +48,7 @@ public final class ApplyGate {
         if (closed) {
             return;
         }
-        if (applier.retainedBytes() <= mostRetained() + Math.max(0, stateLimit - applier.stateBytes())) {
+        if (applier.retainedBytes() <= mostRetained() + Math.max(0, stateLimit - applier.gauges.stateBytes())) {
             release();
         } else {
             applier.hurrySnapshot();

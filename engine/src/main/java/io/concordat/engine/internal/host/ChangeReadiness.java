@@ -66,8 +66,9 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
                                     replica.settled(),
                                     replica.applier.applied(),
                                     waiting));
-            uses.put(group.parts.id, replica == null ? GroupUse.NONE : replica.applier.room.use());
-            clusterNanos = replica != null && group.parts.id == 0 ? replica.applier.clusterNanos() : clusterNanos;
+            uses.put(group.parts.id, replica == null ? GroupUse.NONE : replica.applier.gauges.room.use());
+            clusterNanos =
+                    replica != null && group.parts.id == 0 ? replica.applier.gauges.clusterNanos() : clusterNanos;
         }
         return new NodeReport(
                 node.setup().self(),
@@ -209,7 +210,7 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
             long bound = EpochSettings.decode(next.settings())
                     .limitsOf(group.parts.id, next.settings())
                     .state();
-            long used = replica == null ? 0 : replica.applier.stateBytes();
+            long used = replica == null ? 0 : replica.applier.gauges.stateBytes();
             if (used > bound
                     && bound < GroupLimits.of(present.settings(), group.name()).state()) {
                 throw new StartRefused(

@@ -196,7 +196,7 @@ class FastCommandTest {
             commit(ContractNode.commands(ContractNode.CLIENT, number, "long"));
             commit(ContractNode.commands(ContractNode.CLIENT, number + 1, "long"));
             loop.runAll();
-            assertThat(applier.metrics()).containsEntry("now", (number + 1) * nanosPerCommand);
+            assertThat(applier.gauges.metrics()).containsEntry("now", (number + 1) * nanosPerCommand);
         }
     }
 
