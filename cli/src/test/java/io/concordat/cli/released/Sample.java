@@ -5,6 +5,7 @@ import static io.concordat.cli.Eventually.eventually;
 import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
 import io.concordat.api.Node;
+import io.concordat.api.StateMachine;
 import io.concordat.cli.JsonText;
 import io.concordat.cli.Ran;
 import io.concordat.config.Limits;
@@ -13,8 +14,10 @@ import io.concordat.files.ClusterFile;
 import io.concordat.node.ClusterRestore;
 import io.concordat.node.PortAllocator;
 import io.concordat.node.RocksDbStore;
+import io.concordat.node.RocksDbStores;
 import io.concordat.node.RunningNode;
 import io.concordat.services.ServiceCatalog;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -44,8 +49,9 @@ final class Sample implements AutoCloseable {
     private final Path directory;
     private final int firstPort = PortAllocator.freeRun(4 * PORTS_PER_NODE);
     private final List<Node> running = new ArrayList<>();
-    private final List<RocksDbStore> stores = new ArrayList<>();
+    private final List<Closeable> stores = new ArrayList<>();
     private boolean fixed;
+    private boolean storesMoved;
 
     /** Unpacks {@code RELEASE/NAME}. Only the ports are changed. */
     Sample(String name, Path directory) throws IOException {
@@ -173,8 +179,42 @@ final class Sample implements AutoCloseable {
             stores.add(parcels);
             builder.host("parcels", () -> new Parcels(null)).host("stored-parcels", () -> new Parcels(parcels));
         }
+        if (release(name) >= 11) {
+            hostOnDisk(builder, home);
+        }
         TextStore store = new TextStore(home.resolveSibling(home.getFileName() + "-store"));
         return builder.host("diary", () -> new Diary(store));
+    }
+
+    private void hostOnDisk(NodeBuilder builder, Path home) {
+        RocksDbStores beside = new RocksDbStores(storesBeside(home));
+        stores.add(beside);
+        Function<String, Supplier<StateMachine>> onDisk = group ->
+                storesMoved ? Concordat.onDisk(() -> new Parcels(null)) : beside.onDisk(group, () -> new Parcels(null));
+        builder.host("moved", () -> new Parcels(null)).host("moved", onDisk.apply("moved"));
+        if (home.endsWith("alone")) {
+            builder.host("north", onDisk.apply("north"));
+        } else {
+            builder.hostType("depot", group -> onDisk.apply(group).get());
+        }
+    }
+
+    private static Path storesBeside(Path home) {
+        return home.resolveSibling(home.getFileName() + "-stores");
+    }
+
+    /** Changes a group of one over to {@link Concordat#onDisk}. */
+    void moveStoresIntoNode() throws IOException {
+        Path home = directory.resolve("alone");
+        Files.move(storesBeside(home), home.resolve("data/stores"));
+        storesMoved = true;
+    }
+
+    /** The groups that run {@link Parcels}. */
+    List<String> parcelGroups() {
+        return release(name) >= 11
+                ? List.of("parcels", "stored-parcels", "moved", "north")
+                : List.of("parcels", "stored-parcels");
     }
 
     /** Whether the next starts run {@link Visitors} with its fix. */
@@ -261,7 +301,7 @@ final class Sample implements AutoCloseable {
                 .toList()
                 .forEach(CompletableFuture::join);
         running.clear();
-        for (RocksDbStore store : stores) {
+        for (Closeable store : stores) {
             store.close();
         }
         stores.clear();

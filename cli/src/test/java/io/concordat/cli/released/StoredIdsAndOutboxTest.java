@@ -23,18 +23,24 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data of release 0.10 keeps its request ids and its waiting messages, in the heap and in a store. */
+/** Data of releases from 0.10 on keeps its request ids and its waiting messages, in the heap and in a store. */
 @Tag("slow")
 class StoredIdsAndOutboxTest {
-    private static final List<String> GROUPS = List.of("parcels", "stored-parcels");
     private static final long LAST_SENT = 10;
 
     @TempDir
     Path directory;
 
-    @Tag("smoke")
+    @Tag("nightly")
     @ParameterizedTest
     @ValueSource(strings = {"0.10/raft-stopped", "0.10/pbft-killed"})
+    void aClusterOfAnEarlierReleaseAnswersRepeatsAndDeliversToo(String name) throws Exception {
+        aClusterAnswersRepeatsAndDeliversWhatWasWaiting(name);
+    }
+
+    @Tag("smoke")
+    @ParameterizedTest
+    @ValueSource(strings = {"0.11/raft-stopped", "0.11/pbft-killed"})
     void aClusterAnswersRepeatsAndDeliversWhatWasWaiting(String name) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.acceptCopies();
@@ -43,14 +49,14 @@ class StoredIdsAndOutboxTest {
             StoredDataTest.assertEveryValue(sample);
             assertThat(continueEachGroup(sample)).containsOnly(Sample.VALUES + 1L);
 
-            GROUPS.forEach(sample::awaitEqualStates);
+            sample.parcelGroups().forEach(sample::awaitEqualStates);
             sample.stop();
             sample.assertVerified();
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.10/alone-stopped", "0.10/alone-killed"})
+    @ValueSource(strings = {"0.10/alone-stopped", "0.10/alone-killed", "0.11/alone-stopped", "0.11/alone-killed"})
     void aGroupOfOneAnswersRepeatsAndDeliversWhatWasWaiting(String name) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.startAlone(node -> node.set("snapshot.every-commands", "30"));
@@ -59,19 +65,31 @@ class StoredIdsAndOutboxTest {
         }
     }
 
-    @Test
-    void aBackupIsRestoredWithItsIdsAndMessages() throws Exception {
-        Path backup = Sample.STORED.resolve("0.10/pbft.backup");
+    @ParameterizedTest
+    @ValueSource(strings = {"0.10", "0.11"})
+    void aBackupIsRestoredWithItsIdsAndMessages(String release) throws Exception {
+        Path backup = Sample.STORED.resolve(release + "/pbft.backup");
         Ran.json("verify", backup.toString()).exits(0);
-        try (Sample sample = new Sample("0.10/pbft", directory, backup)) {
+        try (Sample sample = new Sample(release + "/pbft", directory, backup)) {
+            assertRestored(sample);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.10", "0.11"})
+    void aRestoredDirectoryThatNeverRanStartsWithItsIdsAndMessages(String release) throws Exception {
+        try (Sample sample = new Sample(release + "/raft-restored", directory)) {
             assertRestored(sample);
         }
     }
 
     @Test
-    void aRestoredDirectoryThatNeverRanStartsWithItsIdsAndMessages() throws Exception {
-        try (Sample sample = new Sample("0.10/raft-restored", directory)) {
-            assertRestored(sample);
+    void storesFromBesideTheDirectoryBecomeTheNodesOwn() throws Exception {
+        try (Sample sample = new Sample("0.11/alone-killed", directory)) {
+            sample.moveStoresIntoNode();
+            sample.startAlone(node -> node.set("snapshot.every-commands", "30"));
+
+            assertThat(continueEachGroup(sample)).containsOnly(Sample.VALUES + 1L);
         }
     }
 
@@ -84,7 +102,7 @@ class StoredIdsAndOutboxTest {
     private static List<Long> continueEachGroup(Sample sample) throws Exception {
         StoredRevisionThreeTest.assertValues(sample.firstNode());
         List<Long> numbers = new ArrayList<>();
-        for (String group : GROUPS) {
+        for (String group : sample.parcelGroups()) {
             assertRepeatsGetTheirFirstReplies(sample.firstNode(), group);
             numbers.add(addAndDeliver(sample, group));
         }
