@@ -12,19 +12,27 @@ import java.util.Queue;
 final class PeerProcesses {
     private static final int MOST_REPLACED = 8;
 
+/**
+ * How long a process keeps the link against one that it has replaced. Either may be the copy, which clients cannot
+ * reach, so neither may look healthy for long enough to attract leaders. Without turns, they would flood the log.
+ */
+static final long TURN_NANOS = 4_000_000_000L;
+
     /** The last frames of a process that has ended may still arrive between the first visits of its successor. */
     private static final int VISITS_OF_A_RESTART = 3;
 
     private final Queue<Long> replaced = new ArrayDeque<>();
     private SignedStart linked = SignedStart.NONE;
-    private long framesAtVisit;
+    private long replacedAt;
+private long framesAtVisit;
     private int visits;
 
     /** The process with this start has opened a lane. */
-    void linked(SignedStart start) {
+    void linked(SignedStart start, long now) {
         if (start.incarnation() != linked.incarnation() && !linked.equals(SignedStart.NONE)) {
             replaced.remove(start.incarnation());
             replaced.add(linked.incarnation());
+replacedAt = now;
             if (replaced.size() > MOST_REPLACED) {
                 replaced.remove();
             }
@@ -33,9 +41,9 @@ final class PeerProcesses {
         visits = 0;
     }
 
-    /** A later boot never counts as replaced: a delayed hello of its predecessor may have taken the link. */
-    boolean wasReplaced(SignedStart start) {
-        return replaced.contains(start.incarnation()) && start.boot() <= linked.boot();
+    /** A later boot never waits: a delayed hello of its predecessor may have taken the link. */
+    boolean awaitsTurn(SignedStart start, long now) {
+        return replaced.contains(start.incarnation()) && start.boot() <= linked.boot() && now - replacedAt < TURN_NANOS;
     }
 
     /**
