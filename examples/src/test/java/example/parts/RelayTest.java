@@ -10,10 +10,12 @@ import example.parts.Shipping.Request;
 import example.parts.Shipping.Sent;
 import io.concordat.Concordat;
 import io.concordat.api.Codec;
+import io.concordat.api.KeyedState;
 import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
 import io.concordat.api.OutboxRelay;
 import io.concordat.api.OutcomeException;
+import io.concordat.api.StateOutbox;
 import io.concordat.api.TypedGroup;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -60,6 +62,8 @@ class RelayTest {
                 TestCluster.raft(1).set("client.timeout", "60s").host("disk", stores.onDisk("disk", Shipping::new));
         Stream.of("heap", "ahead", "querying", "unreadable", "mistakes")
                 .forEach(name -> builder.host(name, Shipping::new));
+        builder.host("twice", MakesItAgain::new)
+                .host("twice-on-disk", stores.onDisk("twice-on-disk", MakesItAgain::new));
         cluster = builder.start();
         node = cluster.node(1);
     }
@@ -243,5 +247,26 @@ class RelayTest {
                     .get();
             eventually("the message arrives", () -> known.containsKey(id));
         }
+    }
+
+    /** As a later version whose superclass keeps the outbox in a local variable. */
+    private static final class MakesItAgain extends Shipping {
+        @Override
+        protected void open(KeyedState state, Handlers on) {
+            super.open(state.scoped(Bytes.utf8("shop")), on);
+            var unused = new StateOutbox<>(state.scoped(Bytes.utf8("shop")), "out", PARCELS);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"twice", "twice-on-disk"})
+    void anOutboxThatIsMadeAgainKeepsItsRelayAndItsGauges(String group) throws Exception {
+        withMessages(group, 3);
+        Shipping.awaitGauges(node, group, 1, 3);
+        AutoCloseable relay = Shipping.RELAY.start(node, group, (number, parcel) -> received.add(number));
+        try (relay) {
+            Shipping.awaitGauges(node, group, 0, 0);
+        }
+        assertThat(received).containsExactly(1L, 2L, 3L);
     }
 }

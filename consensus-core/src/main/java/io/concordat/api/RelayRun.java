@@ -17,8 +17,10 @@ import java.util.function.LongFunction;
 final class RelayRun<Q, M> {
     private static final RelayPages PAGES = new RelayPages(Runtime.getRuntime().maxMemory() / 32);
 
-    /** A confirmation is no change of the group, so the relay asks for it at this interval while messages wait. */
-    private static final long CONFIRMATION_MILLIS = 50;
+    /** A confirmation is no change of the group, so the relay asks again while messages wait. The pauses double. */
+    private static final long FIRST_PAUSE_MILLIS = 4;
+
+    private static final long LONGEST_PAUSE_MILLIS = 50;
 
     private final Group group;
     private final NewestChange newest;
@@ -42,6 +44,7 @@ final class RelayRun<Q, M> {
     void readAhead(String outbox, CheckedCodec<M> codec)
             throws InterruptedException, ExecutionException, MalformedException {
         int pageBytes = RelayPages.SMALLEST;
+        long pause = FIRST_PAUSE_MILLIS;
         while (true) {
             long seen = newest.index();
             acknowledgements.advance();
@@ -62,8 +65,10 @@ final class RelayRun<Q, M> {
             if (page.messages().length() >= pageBytes) {
                 pageBytes *= 2;
             } else if (page.awaitsQuorum()) {
-                Thread.sleep(CONFIRMATION_MILLIS);
+                Thread.sleep(pause);
+                pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS);
             } else {
+                pause = FIRST_PAUSE_MILLIS;
                 newest.awaitAfter(seen, acknowledgements.nanosUntilDue());
             }
         }

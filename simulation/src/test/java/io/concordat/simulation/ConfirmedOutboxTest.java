@@ -76,7 +76,7 @@ class ConfirmedOutboxTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
-    void aMessageOfASleepingGroupWaitsAboutASecondEvenWithAMemberDown(String protocol) {
+    void aMessageOfASleepingGroupIsConfirmedOnRequestEvenWithAMemberDown(String protocol) {
         int leader = start(protocol);
         for (int i = 0; i < 6; i++) {
             if (i == 3) {
@@ -90,7 +90,7 @@ class ConfirmedOutboxTest {
             String message = "message " + i;
             cluster.await(cluster.submit(GROUP, message)).orThrow();
             assertThat(cluster.millisUntil("it is confirmed", () -> read(leader).contains(message)))
-                    .isLessThan(1_400);
+                    .isLessThanOrEqualTo(400);
         }
     }
 
@@ -129,11 +129,26 @@ class ConfirmedOutboxTest {
         cluster.millisUntil("it is confirmed", () -> read(leader).equals(List.of("a")));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aRelayThatHasCaughtUpAsksNobody(String protocol) {
+        int leader = start(protocol);
+        cluster.await(cluster.submit(GROUP, "a")).orThrow();
+        cluster.millisUntil("it is confirmed", () -> read(leader).contains("a"));
+        cluster.millisUntil("the group is silent during a read", () -> {
+            CompletableFuture<Outcome> reading = beginRead(leader);
+            return !cluster.groupsThatSend(1_150).contains(GROUP) && reading.isDone();
+        });
+    }
+
+    private CompletableFuture<Outcome> beginRead(int node) {
+        Bytes request = new OutboxRead("out", 0, 0, 1 << 20).encode();
+        return cluster.member(node).host.queryStale(GROUP, request, 0, LONG.toNanos(), Runnable::run);
+    }
+
     /** Empty if the member refuses. */
     private List<String> read(int node) {
-        Bytes request = new OutboxRead("out", 0, 0, 1 << 20).encode();
-        Outcome outcome =
-                cluster.await(cluster.member(node).host.queryStale(GROUP, request, 0, LONG.toNanos(), Runnable::run));
+        Outcome outcome = cluster.await(beginRead(node));
         List<String> messages = new ArrayList<>();
         if (outcome instanceof Outcome.Reply reply) {
             try {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * One scope of the state that a machine sees during and after a {@link DiskMove}. Commands write to the store. {@code
  * open} writes to the heap, because only there can the engine drop its writes.
  */
-final class MovingState implements KeyedState, WatchedState, ReadableState {
+final class MovingState implements KeyedState, PlacedState, WatchedState, ReadableState {
     private final DiskMove move;
     private final Bytes scope;
     private final KeyedState heap;
@@ -147,5 +147,10 @@ final class MovingState implements KeyedState, WatchedState, ReadableState {
         if (store instanceof ReadableState inTest) {
             inTest.holdsMap(name, keys, values);
         }
+    }
+
+    @Override
+    public StatePlace place() {
+        return StatePlace.of(store);
     }
 }

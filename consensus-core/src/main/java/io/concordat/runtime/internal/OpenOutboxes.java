@@ -1,7 +1,9 @@
 package io.concordat.runtime.internal;
 
-import java.util.ArrayList;
-import java.util.List;
+import io.concordat.api.KeyedState;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class OpenOutboxes {
     private static final ThreadLocal<@Nullable OpenOutboxes> OPENING = new ThreadLocal<>();
 
-    /** Outboxes in different scopes may have the same name. */
-    private final SortedMap<String, List<OutboxView>> byName = new TreeMap<>();
+    /** Outboxes in different scopes may have the same name. A later version may make the same outbox again. */
+    private final SortedMap<String, Map<StatePlace, OutboxView>> byName = new TreeMap<>();
 
     public static OpenOutboxes madeBy(Runnable open) {
         OpenOutboxes outer = OPENING.get();
@@ -28,31 +30,34 @@ public final class OpenOutboxes {
         }
     }
 
-    public static void register(String name, OutboxView outbox) {
+    public static void register(KeyedState state, String name, OutboxView outbox) {
         OpenOutboxes opening = OPENING.get();
         if (opening != null) {
-            opening.byName.computeIfAbsent(name, same -> new ArrayList<>()).add(outbox);
+            opening.byName
+                    .computeIfAbsent(name, same -> new LinkedHashMap<>())
+                    .putIfAbsent(StatePlace.of(state), outbox);
         }
     }
 
     /** Throws {@link IllegalStateException} unless exactly one outbox has that name. */
     public OutboxView named(String name) {
-        List<OutboxView> found = byName.getOrDefault(name, List.of());
+        Collection<OutboxView> found = byName.getOrDefault(name, Map.of()).values();
         if (found.size() != 1) {
             throw new IllegalStateException("the relay needs one outbox '" + name + "', but the active version of the"
                     + " machine has " + found.size() + "; its outboxes are " + byName.keySet() + ". Make each"
-                    + " StateOutbox once in open(), with a name of its own, and pass that name to OutboxRelay.of");
+                    + " StateOutbox in open(), with a name of its own, and pass that name to OutboxRelay.of");
         }
-        return found.get(0);
+        return found.iterator().next();
     }
 
     public SortedMap<String, Long> metrics() {
         SortedMap<String, Long> metrics = new TreeMap<>();
         byName.forEach((name, found) -> {
             if (found.size() == 1) {
-                long oldest = found.get(0).firstAfter(0);
+                OutboxView outbox = named(name);
+                long oldest = outbox.firstAfter(0);
                 metrics.put("outbox." + name + ".oldest", oldest);
-                metrics.put("outbox." + name + ".waiting", found.get(0).countFrom(oldest));
+                metrics.put("outbox." + name + ".waiting", outbox.countFrom(oldest));
             }
         });
         return metrics;

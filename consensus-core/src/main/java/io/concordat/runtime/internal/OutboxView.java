@@ -28,11 +28,27 @@ public final class OutboxView {
     public OutboxPage page(OutboxRead read, long confirmed) {
         ByteWriter page = new ByteWriter(256);
         if (confirmed > read.after()) {
-            messages.scan(
-                    KeyRange.all().after(key(read.after())).through(key(confirmed)),
-                    (key, message) -> page.u64(number(key)).sized(message).size() < read.bytes());
+            long[] previous = {read.after()};
+            messages.scan(KeyRange.all().after(key(read.after())).through(key(confirmed)), (key, message) -> {
+                long number = number(key);
+                requireNext(previous[0], number);
+                previous[0] = number;
+                return page.u64(number).sized(message).size() < read.bytes();
+            });
         }
         return new OutboxPage(holds(read.acknowledged()), lastNumber() > confirmed, page.toBytes());
+    }
+
+    /**
+     * An acknowledgement also removes all earlier messages, so a skipped one would be lost. Removals and restores leave
+     * gaps of any length, so only the two ends of a gap are checked.
+     */
+    private void requireNext(long previous, long number) {
+        if (number <= previous || (number > previous + 1 && (holds(previous + 1) || holds(number - 1)))) {
+            throw new IllegalStateException("a scan of the outbox gave message " + number + " after " + previous
+                    + ", which is not the next one. The messages wait, and none is lost. Restart this member, and"
+                    + " report this defect of its state or store");
+        }
     }
 
     /** The number of the next waiting message; 0 for none. */

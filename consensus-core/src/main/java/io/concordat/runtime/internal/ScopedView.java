@@ -53,7 +53,7 @@ public class ScopedView implements View {
     }
 
     /** The part of a state under one prefix. A scope of a scope goes straight to the whole, so depth costs nothing. */
-    public static class ScopedState extends ScopedView implements KeyedState {
+    public static class ScopedState extends ScopedView implements KeyedState, PlacedState {
         private final KeyedState whole;
 
         public ScopedState(KeyedState whole, Bytes scope) {
@@ -79,6 +79,11 @@ public class ScopedView implements View {
         @Override
         public KeyedState scoped(Bytes prefix) {
             return new ScopedState(whole, full(prefix));
+        }
+
+        @Override
+        public StatePlace place() {
+            return StatePlace.of(whole).scoped(scope);
         }
     }
 }

@@ -1,6 +1,8 @@
 package io.concordat.engine.internal.apply;
 
+import io.concordat.engine.internal.context.GroupParts;
 import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.runtime.internal.OutboxPage;
 import io.concordat.runtime.internal.OutboxRead;
 import io.concordat.runtime.internal.OutboxView;
@@ -12,6 +14,7 @@ import java.util.TreeMap;
 final class RelayAnswers {
     private static final long NOTE_NANOS = 20_000_000;
 
+    private final GroupParts parts;
     private final DivergenceWatch divergence;
 
     /** Only the outboxes that a relay has read, so that other members and groups pay nothing. */
@@ -19,14 +22,25 @@ final class RelayAnswers {
 
     private long nextNoteNanos;
 
-    RelayAnswers(DivergenceWatch divergence) {
+    RelayAnswers(GroupParts parts, DivergenceWatch divergence) {
+        this.parts = parts;
         this.divergence = divergence;
     }
 
     /** Throws {@link IllegalStateException} if the outbox cannot be read. */
     OutboxPage answer(OutboxRead read, GroupMachine machine) {
         long confirmed = advance(read.outbox(), machine);
-        return machine.readOutbox(read.outbox(), outbox -> outbox.page(read, confirmed));
+        OutboxPage page = machine.readOutbox(read.outbox(), outbox -> outbox.page(read, confirmed));
+        if (page.awaitsQuorum()) {
+            askVoters(machine.appliedIndex());
+        }
+        return page;
+    }
+
+    /** The next round of fingerprints may be a second away. Releases before 0.12 ignore the request. */
+    private void askVoters(long index) {
+        Fingerprint wanted = new Fingerprint(Fingerprint.KEYED_WANTED, index, 0);
+        parts.loop.execute(() -> divergence.voters().forEach(voter -> parts.peers.send(voter, wanted)));
     }
 
     /** Under load, a read waits behind the committed commands. With notes only at reads, a message would wait twice. */

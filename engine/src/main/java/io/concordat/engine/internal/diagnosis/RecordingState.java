@@ -8,14 +8,16 @@ import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.diagnosis.RecordFormats.OpenedMap;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Write;
+import io.concordat.runtime.internal.PlacedState;
 import io.concordat.runtime.internal.ReadableState;
+import io.concordat.runtime.internal.StatePlace;
 import io.concordat.runtime.internal.WatchedState;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Keyed state that notes its writes, by their keys from the root of the machine's state. */
-final class RecordingState implements KeyedState, ReadableState, WatchedState {
+final class RecordingState implements KeyedState, PlacedState, ReadableState, WatchedState {
     private final KeyedState state;
     private final Bytes scope;
     private final Map<Bytes, Write> writes;
@@ -104,5 +106,10 @@ final class RecordingState implements KeyedState, ReadableState, WatchedState {
     @Override
     public View freeze() {
         return state.freeze();
+    }
+
+    @Override
+    public StatePlace place() {
+        return StatePlace.of(state);
     }
 }

@@ -6,6 +6,8 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.PlacedState;
+import io.concordat.runtime.internal.StatePlace;
 import io.concordat.runtime.internal.WatchedState;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param takesWrite asked before each write: false to skip it. It throws to refuse the write
  */
 record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls calls, StateMachine owner)
-        implements KeyedState, WatchedState {
+        implements KeyedState, PlacedState, WatchedState {
     @Override
     public void mapOpened(String name, Codec<?> keys, Codec<?> values) {
         MapFormat.of(owner, name, values).flatMap(MapFormat::mistake).ifPresent(calls::warn);
@@ -75,5 +77,10 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
     @Override
     public KeyedState scoped(Bytes prefix) {
         return new GuardedState(state.scoped(prefix), takesWrite, calls, owner);
+    }
+
+    @Override
+    public StatePlace place() {
+        return StatePlace.of(state);
     }
 }

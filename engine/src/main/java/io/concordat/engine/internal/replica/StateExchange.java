@@ -99,7 +99,9 @@ final class StateExchange {
         }
         if (message instanceof SnapshotMessage piece && (ours || message instanceof SnapshotMessage.Piece)) {
             replica.post(() -> {
-                if (piece instanceof Fingerprint theirs) {
+                if (piece instanceof Fingerprint wanted && wanted.part() == Fingerprint.KEYED_WANTED) {
+                    answerRelayOf(sender);
+                } else if (piece instanceof Fingerprint theirs) {
                     divergence.received(sender, theirs);
                     compared();
                     outvoted.sources.received(sender, theirs);
@@ -121,6 +123,13 @@ final class StateExchange {
         }
         if (message instanceof EpochMessage && ours && !context.votes()) {
             replica.stepLater(new Event.Received(sender, message));
+        }
+    }
+
+    /** An outvoted member must not dispute the state of the others. */
+    private void answerRelayOf(int member) {
+        if (!standing.needsRepair()) {
+            divergence.keyedFor(member).forEach(own -> peers.send(member, own));
         }
     }
 

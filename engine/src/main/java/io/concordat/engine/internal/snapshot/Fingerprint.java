@@ -26,6 +26,8 @@ public record Fingerprint(int part, long index, long value) implements SnapshotM
     public static final int SOURCE_WANTED = 5;
     /** Without a value: the answer to {@link #SOURCE_WANTED} of a member that does. */
     public static final int SOURCE = 6;
+    /** Without a value: a relay of the sender waits for a {@link #KEYED_STATE} at {@code index} or later. */
+    public static final int KEYED_WANTED = 7;
 
     private static final Bytes TAG = Bytes.utf8("concordat/fingerprint/1\n");
 
@@ -51,7 +53,7 @@ public record Fingerprint(int part, long index, long value) implements SnapshotM
     /** From the fields on the wire; null if they are not those of a fingerprint. */
     static @Nullable Fingerprint in(long index, Hash manifest, int part) {
         Bytes content = manifest.bytes();
-        return content.slice(0, TAG.length()).equals(TAG) && part >= KEYED_STATE && part <= SOURCE
+        return content.slice(0, TAG.length()).equals(TAG) && part >= KEYED_STATE && part <= KEYED_WANTED
                 ? new Fingerprint(part, index, content.u64(TAG.length()))
                 : null;
     }

@@ -2,6 +2,9 @@ package io.concordat.engine.internal.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.engine.internal.snapshot.Fingerprint;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -15,5 +18,17 @@ class ConfirmedMessagesTest {
             assertThat(messages.advance(index, 2 * index, confirmed)).isBetween(2 * (confirmed - lag), 2 * confirmed);
         }
         assertThat(messages.advance(20_000, 40_000, 20_000)).isEqualTo(40_000);
+    }
+
+    @Test
+    void aMemberThatKeepsAskingGetsOneAnswerForEachBatch() {
+        FingerprintComparison voter = new FingerprintComparison(Fingerprint.KEYED_STATE, 8, List.of(2, 3));
+        for (long index = 1; index <= 3; index++) {
+            voter.own(index, 77);
+            assertThat(voter.answer(2)).containsExactly(new Fingerprint(Fingerprint.KEYED_STATE, index, 77));
+            assertThat(voter.answer(2)).isEmpty();
+        }
+        assertThat(voter.answer(3)).hasSize(1);
+        assertThat(voter.answer(9)).isEmpty();
     }
 }

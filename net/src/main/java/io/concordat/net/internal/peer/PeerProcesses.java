@@ -12,11 +12,11 @@ import java.util.Queue;
 final class PeerProcesses {
     private static final int MOST_REPLACED = 8;
 
-/**
- * How long a process keeps the link against one that it has replaced. Either may be the copy, which clients cannot
- * reach, so neither may look healthy for long enough to attract leaders. Without turns, they would flood the log.
- */
-static final long TURN_NANOS = 4_000_000_000L;
+    /**
+     * How long a process keeps the link against one that it has replaced. Either may be the copy, which clients cannot
+     * reach, so neither may look healthy for long enough to attract leaders. Without turns, they would flood the log.
+     */
+    static final long TURN_NANOS = 4_000_000_000L;
 
     /** The last frames of a process that has ended may still arrive between the first visits of its successor. */
     private static final int VISITS_OF_A_RESTART = 3;
@@ -24,7 +24,7 @@ static final long TURN_NANOS = 4_000_000_000L;
     private final Queue<Long> replaced = new ArrayDeque<>();
     private SignedStart linked = SignedStart.NONE;
     private long replacedAt;
-private long framesAtVisit;
+    private long framesAtVisit;
     private int visits;
 
     /** The process with this start has opened a lane. */
@@ -32,7 +32,7 @@ private long framesAtVisit;
         if (start.incarnation() != linked.incarnation() && !linked.equals(SignedStart.NONE)) {
             replaced.remove(start.incarnation());
             replaced.add(linked.incarnation());
-replacedAt = now;
+            replacedAt = now;
             if (replaced.size() > MOST_REPLACED) {
                 replaced.remove();
             }

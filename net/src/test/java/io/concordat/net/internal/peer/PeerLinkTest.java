@@ -75,17 +75,17 @@ class PeerLinkTest {
             started(cluster);
             assertThat(dial(cluster, first, Lane.CONTROL, 7, 1)).isEqualTo("welcome");
             try (Probe second = probe(cluster)) {
-long began = System.nanoTime();
+                long began = System.nanoTime();
                 for (Lane lane : Lane.values()) {
                     assertThat(dial(cluster, second, lane, 8, 1)).isEqualTo("welcome");
                 }
                 assertThat(two.next().what()).isEqualTo("connected 1");
                 String answer = dial(cluster, first, Lane.CONTROL, 7, 2);
-// A stalled machine may have used up the second one's turn.
-if (System.nanoTime() - began < PeerProcesses.TURN_NANOS) {
-assertThat(answer).isEqualTo("BUSY");
-assertThat(two.quiet()).isTrue();
-}
+                // A stalled machine may have used up the second one's turn.
+                if (System.nanoTime() - began < PeerProcesses.TURN_NANOS) {
+                    assertThat(answer).isEqualTo("BUSY");
+                    assertThat(two.quiet()).isTrue();
+                }
             }
             assertThat(two.next().what()).isEqualTo("disconnected 1");
             assertThat(dial(cluster, first, Lane.CONTROL, 7, 3)).isEqualTo("welcome");

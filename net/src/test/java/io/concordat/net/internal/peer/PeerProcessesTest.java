@@ -54,17 +54,17 @@ class PeerProcessesTest {
         }
     }
 
-@Test
-void twoProcessesTakeTurnsThatAreTooShortToAttractLeaders() {
-long second = 1_000_000_000;
-processes.linked(ORIGINAL, 0);
-processes.linked(COPY, 60 * second);
-processes.linked(COPY, 62 * second);
-assertThat(processes.awaitsTurn(ORIGINAL, 63 * second)).isTrue();
-assertThat(processes.awaitsTurn(ORIGINAL, 64 * second)).isFalse();
+    @Test
+    void twoProcessesTakeTurnsThatAreTooShortToAttractLeaders() {
+        long second = 1_000_000_000;
+        processes.linked(ORIGINAL, 0);
+        processes.linked(COPY, 60 * second);
+        processes.linked(COPY, 62 * second);
+        assertThat(processes.awaitsTurn(ORIGINAL, 63 * second)).isTrue();
+        assertThat(processes.awaitsTurn(ORIGINAL, 64 * second)).isFalse();
 
-processes.linked(ORIGINAL, 64 * second);
-assertThat(processes.awaitsTurn(COPY, 67 * second)).isTrue();
-assertThat(processes.awaitsTurn(RESTARTED, 64 * second)).isFalse();
-}
+        processes.linked(ORIGINAL, 64 * second);
+        assertThat(processes.awaitsTurn(COPY, 67 * second)).isTrue();
+        assertThat(processes.awaitsTurn(RESTARTED, 64 * second)).isFalse();
+    }
 }
