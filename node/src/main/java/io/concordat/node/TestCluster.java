@@ -20,6 +20,7 @@ import io.concordat.client.MemberAddress;
 import io.concordat.config.Settings;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.config.internal.HostSettings;
+import io.concordat.engine.internal.snapshot.DamagedStateException;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
@@ -377,6 +378,9 @@ public final class TestCluster implements AutoCloseable {
                     throw new AssertionError(condition.toString());
                 });
         all.forEach(node -> ((HostedNode) node).metrics().forEach((group, status) -> {
+            if (status.getStateDamaged()) {
+                throw new AssertionError("In group " + group + " " + DamagedStateException.MESSAGE);
+            }
             if (status.getDifferedAt() != 0) {
                 throw new AssertionError("In group " + group + " the state of node " + node.id()
                         + " has differed from that of a quorum at index " + status.getDifferedAt()

@@ -18,6 +18,7 @@ import io.concordat.engine.internal.approval.ChangeConsent;
 import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.replica.Replica;
+import io.concordat.engine.internal.snapshot.DamagedStateException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;
@@ -138,6 +139,7 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
             if (!Charters.concerns(next, group.parts.id) && hasFollowed(group, present)) {
                 continue;
             }
+            requireUndamaged(group);
             String waiting = waiting(group, present);
             if (!waiting.isEmpty()) {
                 throw new StartRefused(ErrorCode.NOT_READY, "group " + group.name() + ": " + waiting);
@@ -163,6 +165,14 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
                 .thenCompose(done -> node.writer()
                         .incarnationForReady(groups.logs(), node.incarnations().newestAtPeers()))
                 .thenApply(incarnation -> proposal.sign(signer, setup.cluster(), setup.self(), incarnation));
+    }
+
+    /** No base could be written, so no member could join the next epoch. It is no condition, because the group serves. */
+    private static void requireUndamaged(GroupHost group) throws StartRefused {
+        Replica replica = group.current.get();
+        if (replica != null && replica.applier.stateIsDamaged()) {
+            throw new StartRefused(ErrorCode.USAGE, "group " + group.name() + ": " + DamagedStateException.MESSAGE);
+        }
     }
 
     /** A group that is broken can still be removed. */

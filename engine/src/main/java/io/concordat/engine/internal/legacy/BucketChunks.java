@@ -4,8 +4,10 @@ import io.concordat.engine.internal.snapshot.ChunkCutter;
 import io.concordat.engine.internal.snapshot.KeyedChunks;
 import io.concordat.engine.internal.snapshot.KeyedSummary;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
+import io.concordat.engine.internal.state.EntryCheck;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
 
 /** The keyed state of {@code concordat/snapshot/1}: sections of neighbouring buckets. */
 public final class BucketChunks implements KeyedChunks {
@@ -17,6 +19,9 @@ public final class BucketChunks implements KeyedChunks {
     private final BucketSummary summary;
     private int next;
 
+    /** Null if the entries come from a verified snapshot, and not from the heap. */
+    private @Nullable EntryCheck check;
+
     /** Gives a state that has the entries of a bucket. It is asked in the order of the buckets. */
     interface Source {
         BucketState holding(int bucket) throws IOException;
@@ -24,6 +29,7 @@ public final class BucketChunks implements KeyedChunks {
 
     public BucketChunks(BucketState state, ChunkCutter cutter) {
         this(state, bucket -> state, cutter);
+        this.check = new EntryCheck(CrcFingerprints.RULE, state.fingerprint());
     }
 
     /** {@code state} may have stubs. */
@@ -51,6 +57,9 @@ public final class BucketChunks implements KeyedChunks {
                     try {
                         out.sized(key);
                         out.sized(value);
+                        if (check != null) {
+                            check.add(key, value);
+                        }
                         return true;
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
@@ -66,5 +75,10 @@ public final class BucketChunks implements KeyedChunks {
     @Override
     public KeyedSummary summary() {
         return summary;
+    }
+
+    @Override
+    public boolean foundDamage() {
+        return check != null && check.fails();
     }
 }

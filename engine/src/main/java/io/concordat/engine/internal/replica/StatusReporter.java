@@ -189,6 +189,7 @@ final class StatusReporter {
                 .setByzantineReports(context.counters().byzantineReports.sum())
                 .setLastViewChange(counters.lastViewChange)
                 .setRotationMillis(rotationMillis)
+                .setStateDamaged(applier.stateIsDamaged())
                 .setFailedCalls(counters.failures.failedCalls())
                 .setLastFailedCall(counters.failures.lastFailure())
                 .setTimersOverdueMillis(applier.gauges.timersOverdueMillis())

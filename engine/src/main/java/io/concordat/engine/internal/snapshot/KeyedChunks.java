@@ -19,4 +19,7 @@ public interface KeyedChunks {
     boolean writeNext() throws IOException;
 
     KeyedSummary summary();
+
+    /** After the last chunk: whether the written entries differ from those that were put into the state. */
+    boolean foundDamage();
 }

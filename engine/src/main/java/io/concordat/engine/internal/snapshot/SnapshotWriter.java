@@ -51,6 +51,7 @@ public final class SnapshotWriter {
     private volatile boolean busy;
     private volatile boolean stopped;
     private volatile boolean replaced;
+    private volatile boolean damaged;
     private volatile boolean hurried;
     private volatile long frozenBytes;
     private final AtomicLong overwritten = new AtomicLong();
@@ -73,7 +74,12 @@ public final class SnapshotWriter {
      * @param urgent it must not wait for the end of the rest
      */
     public boolean ready(boolean urgent) {
-        return !busy && !stopped && (urgent || clock.monotonicNanos() - restUntil >= 0);
+        return !busy && !stopped && !foundDamage() && (urgent || clock.monotonicNanos() - restUntil >= 0);
+    }
+
+    /** Whether the present state has caused a {@link DamagedStateException}. No further attempt is made on it. */
+    public boolean foundDamage() {
+        return !replaced && damaged;
     }
 
     /** Begins to write {@code frozen}, the state after the entry of {@code metadata}. By one thread at a time. */
@@ -83,6 +89,7 @@ public final class SnapshotWriter {
             frozenBytes = frozen.view().heapBytes();
             hurried = false;
             busy = true;
+            damaged = false;
             replaced = false;
             long began = clock.monotonicNanos();
             WriteJob writing = new WriteJob(store.draft(), frozen, metadata);
@@ -110,6 +117,9 @@ public final class SnapshotWriter {
                 long pause = (writing.written() - before) * 1_000_000_000L / bytesPerSecond;
                 after(pause, () -> pool.execute(() -> step(writing, index, began)));
             }
+        } catch (DamagedStateException e) {
+            damaged = true;
+            refuse(writing, began, DamagedStateException.MESSAGE);
         } catch (IOException | RuntimeException e) {
             if (stopped) {
                 writing.abandon();
@@ -262,6 +272,10 @@ public final class SnapshotWriter {
                 if (written > before) {
                     return null;
                 }
+            }
+            // A state that is kept aside replaces no log, and is evidence.
+            if (parts.foundDamage()) {
+                throw new DamagedStateException();
             }
             return finish(parts.summary());
         }

@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
+import io.concordat.engine.internal.state.EntryCheck;
 import io.concordat.engine.internal.state.RecordCursor;
 import io.concordat.engine.internal.state.TreeRecords;
 import io.concordat.engine.internal.state.TreeState;
@@ -11,6 +12,7 @@ import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keyed state of {@code concordat/snapshot/2}: the records of the tree, in sections. Hashes of keys decide where a
@@ -26,8 +28,12 @@ final class TreeChunks implements KeyedChunks {
     private final TreeSummary summary;
     private final ByteBuffer header = ByteBuffer.allocate(TreeRecords.HEADER);
 
+    /** Null if the entries come from a verified snapshot, and not from the heap. */
+    private @Nullable EntryCheck check;
+
     TreeChunks(TreeState tree, ChunkCutter cutter) {
         this(new TreeRecords(tree), tree.root(), cutter);
+        this.check = EntryCheck.of(tree);
     }
 
     TreeChunks(RecordCursor records, Hash root, ChunkCutter cutter) {
@@ -55,6 +61,9 @@ final class TreeChunks implements KeyedChunks {
                 out.write(key.backingArray(), key.backingOffset(), key.length());
                 out.write(value.backingArray(), value.backingOffset(), value.length());
                 filled += size;
+                if (check != null) {
+                    check.add(key, value);
+                }
             }
         }
         return true;
@@ -67,5 +76,10 @@ final class TreeChunks implements KeyedChunks {
     @Override
     public KeyedSummary summary() {
         return summary;
+    }
+
+    @Override
+    public boolean foundDamage() {
+        return check != null && check.fails();
     }
 }

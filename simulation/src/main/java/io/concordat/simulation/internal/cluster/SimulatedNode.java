@@ -13,6 +13,7 @@ import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
 import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.engine.internal.snapshot.DamagedStateException;
 import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.error.ErrorCode;
@@ -479,7 +480,10 @@ public final class SimulatedNode {
         codeChanged = true;
     }
 
-    /** The protocol, and so its monitor, hears of a refused replay only once another member can repair it. */
+    /**
+     * The protocol, and so its monitor, hears of a refused replay only once another member can repair it, and never of
+     * a refused base.
+     */
     public void reportRefusals() {
         host().ifPresent(running -> {
             List<String> refusing = running.conditions().stream()
@@ -489,6 +493,10 @@ public final class SimulatedNode {
             running.groups().forEach((group, name) -> {
                 if (refusing.contains(name)) {
                     monitor(group).givesUpState();
+                }
+                if (running.metrics(group).getStateDamaged()) {
+                    world.invariants.checks.violated(
+                            "intact-state", name() + ", group " + name + ": " + DamagedStateException.MESSAGE);
                 }
             });
         });

@@ -54,12 +54,24 @@ final class SegmentCleaner {
         }
         Segment first = segments.get(old.size());
         copyRecordsOf(old);
+        requireNoRecordBefore(first);
         settle(first.number, first.firstWrite);
         records.release(old);
         for (Segment segment : old) {
             spares.reuseOrDelete(segment.path);
         }
         return true;
+    }
+
+    /** Freeing cannot be undone, and a record that was left behind may be a vote or an acknowledged entry. */
+    private void requireNoRecordBefore(Segment first) throws IOException {
+        records.index.visit(Key.FIRST, Key.END, (key, place) -> {
+            if (place.segment() < first.number) {
+                throw new IOException("segment " + place.segment() + " is kept, because it still has the only copy of "
+                        + key + ". Report this defect");
+            }
+            return true;
+        });
     }
 
     /** Records in the manifest how far the log reaches. From then on, no start takes these writes for a torn end. */

@@ -243,4 +243,25 @@ class SegmentCleaningTest {
         assertThat(settled.await(1, TimeUnit.MINUTES)).isTrue();
         assertThat(SegmentManifest.read(driven.folder).firstSegment()).isEqualTo(2);
     }
+
+    @Test
+    void aSegmentStaysIfOneOfItsRecordsWasNotCopied() throws IOException {
+        driven.append(1, 1, 1);
+        driven.append(0, 1, 40);
+        driven.drop(0, 40);
+        SegmentManifest manifest = SegmentManifest.read(driven.folder);
+        SegmentReplay found = SegmentReplay.of(driven.folder, manifest);
+        SegmentFolder folder = new SegmentFolder(driven.folder, List.of(), 100);
+        WriteMode mode = WriteMode.cached(false);
+        // A log with an empty index takes every copy for outdated, and drops it.
+        try (SegmentRecords records = new SegmentRecords(found.index, found.used());
+                SegmentRecords none = new SegmentRecords(new RecordIndex(), List.of());
+                SegmentLog dropping = new SegmentLog(none, folder, mode, DrivenStore.SEGMENT_BYTES)) {
+            Spares spares = new Spares(folder, mode, DrivenStore.SEGMENT_BYTES, 0, () -> 1L << 40);
+            SegmentCleaner cleaner = new SegmentCleaner(records, dropping, spares, driven.folder, manifest);
+            assertThatThrownBy(() -> cleaner.freeSome(2)).hasMessageContaining("segment 1 is kept");
+        }
+        driven.restart();
+        assertThat(driven.content()).containsOnlyKeys(key(1, 1), key(0, 40));
+    }
 }
