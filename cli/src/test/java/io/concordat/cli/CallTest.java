@@ -2,6 +2,15 @@ package io.concordat.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.util.TimeZone;
+import java.util.Calendar;
+import java.util.Date;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.concordat.Concordat;
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
@@ -66,6 +75,18 @@ class CallTest {
 
     record Parcel(Bytes label, Bytes code, double weight, Map<LocalDate, BigDecimal> prices) {}
 
+    record Money(long cents) {
+        public Money(String euros) {
+            this(100 * Long.parseLong(euros));
+        }
+
+        public static Money valueOf(long euros) {
+            return new Money(100 * euros);
+        }
+    }
+
+    record Sku(@JsonValue String code) {}
+
     sealed interface Request {
         Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
 
@@ -88,6 +109,19 @@ class CallTest {
         }
 
         record Rate(Map<Byte, Map<Float, Long>> votes) implements Request, Query.Returning<Integer> {}
+
+        /** Replies with itself. */
+        record Quote(
+                Optional<String> note,
+                Optional<Money> price,
+                Optional<Sku> sku,
+                Optional<Date> due,
+                Optional<Calendar> day,
+                Optional<TimeZone> zone,
+                Optional<List<Map<Bytes, Long>>> sizes,
+                Optional<Map<Date, Long>> rates,
+                Optional<List<Map.Entry<String, Money>>> page)
+                implements Request, Query.Returning<Quote> {}
 
         record Scan(int length) implements Request, Query.Returning<Bytes> {}
 
@@ -125,6 +159,7 @@ class CallTest {
             on.query(Request.Weigh.class, (weigh, context) -> weigh.parcel());
             on.query(Request.Usual.class, (usual, context) -> Payment.Waived.INSTANCE);
             on.query(Request.Rate.class, (rate, context) -> rate.votes().size());
+            on.query(Request.Quote.class, (quote, context) -> quote);
             on.query(Request.Scan.class, (scan, context) -> Bytes.wrap(new byte[scan.length()]));
             on.voidCommand(Request.Tune.class, (tune, context) -> stock.put("level", (long) tune.level()));
         }
@@ -193,6 +228,54 @@ class CallTest {
                 .contains("'weight':2.0");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "'price':{'cents':250}",
+        "'due':'2020-01-02T03:04:05.678Z'",
+        "'day':'1500-01-02T03:04:05Z'",
+        "'zone':'Europe/Paris'",
+        "'rates':{'2020-01-02T03:04:05Z':1}",
+        "'sizes':[{'{\\'hex\\':\\'00ff\\'}':7}]",
+        "'sizes':[{'{\\'hex\\':\\'7b22686578223a22227d\\'}':7}]", // these bytes spell {"hex":""}
+        "'page':[{'tea':{'cents':250}}]"
+    })
+    void aComponentComesBackAsItWasTyped(String component) {
+        assertThat(reply("Quote", "{" + component + "}")).contains(component);
+    }
+
+    @Test
+    void otherSpellingsWithOneMeaningAreAccepted() {
+        Map.of(
+                        "{'sku':'tea'}", "'code':'tea'",
+                        "{'due':'2020-01-02'}", "2020-01-02T00:00:00Z",
+                        "{'due':'2020-01-02T03:04+0100'}", "2020-01-02T02:04:00Z",
+                        "{'due':'Thu, 02 Jan 2020 03:04:05 GMT'}", "2020-01-02T03:04:05Z",
+                        "{'due':1000}", "1970-01-01T00:00:01Z",
+                        "{'sizes':[{'a':1},{'{\\'hex\\':\\'61\\'}':2}]}", "[{'a':1},{'a':2}]")
+                .forEach((json, shown) -> assertThat(reply("Quote", json)).contains(shown));
+    }
+
+    @Test
+    void aDashReadsStandardInputAsEditorsSaveIt() {
+        String note = "café\ufeff".repeat(30_000);
+        String json = "{\"note\":\"" + note + "\"}\r\n";
+        String expected = call(SHOP, "Quote", json).exits(0).out();
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            assertThat(piped(("\ufeff" + json).getBytes(charset), "Quote", "-").exits(0).out()).isEqualTo(expected);
+        }
+        piped(Bytes.utf8("{ }\n").toArray(), "Usual", "-").exits(0);
+        assertThat(piped(json.getBytes(StandardCharsets.ISO_8859_1), "Quote", "-").exits(2).err()).contains("not Unicode");
+        assertThat(piped(new byte[0], "Quote", "-").exits(2).err()).contains("stdin is empty");
+        assertThat(piped(new byte[(16 << 20) + 1], "Quote", "-").exits(2).err()).contains("too long", "16 MiB");
+    }
+
+    @Test
+    void omittedJsonGetsANoteIfTheRequestHasComponents() {
+        assertThat(call(SHOP, "Quote").exits(0).err()).contains("Pass - to read stdin");
+        assertThat(call(SHOP, "Quote", "{}").exits(0).err()).isEmpty();
+        assertThat(call(SHOP, "Usual").exits(0).err()).isEmpty();
+    }
+
     @Test
     void anEnumWithOneConstantServesAsARecordWithoutComponents() {
         assertThat(reply("Usual")).isEqualTo("{'Waived':'INSTANCE'}");
@@ -231,6 +314,18 @@ class CallTest {
                 "Add | {item:a} | the JSON is malformed",
                 "Rate | {'votes':{'200':{}}} | out of range",
                 "Rate | {'votes':{'-1':{'1e99':1}}} | out of range",
+                "Quote | {'price':250} | field price: the value does not fit",
+                "Quote | {'price':'250'} | field price: the value does not fit",
+                "Quote | {'due':'2026-13-01'} | is no valid time",
+                "Quote | {'due':'20260102'} | is no valid time",
+                "Quote | {'due':'2026-01-02T03:04:05.6789Z'} | is no valid time",
+                "Quote | {'day':'2026-02-30'} | is no valid time",
+                "Quote | {'rates':{'2026-13-01':1}} | is no valid time",
+                "Quote | {'zone':'Europe/Pariss'} | there is no time zone",
+                "Quote | {'page':[{'a':null,'b':null}]} | field page[0]",
+                "Quote | {'sizes':[{'a':1,'{\\'hex\\':\\'61\\'}':2}]} | are the same key",
+                "Rate | {'votes':{'1':{'1':1,'1.0':2}}} | are the same key",
+                "Weigh | {'parcel':{'code':'\\ud800'}} | half of a surrogate pair",
                 "Tune | {'level':200} | out of range",
                 "Weigh | {'parcel':{'weight':1e999}} | out of range",
                 "Weigh | {'parcel':{'code':{'hex':'xy'}}} | field parcel.code",
@@ -299,6 +394,16 @@ class CallTest {
                         "--timeout=100ms",
                         "--cluster=" + directory.resolve("stopped"))
                 .exits(3));
+    }
+
+    private static Ran piped(byte[] input, String... words) {
+        InputStream original = System.in;
+        System.setIn(new ByteArrayInputStream(input));
+        try {
+            return call(SHOP, words);
+        } finally {
+            System.setIn(original);
+        }
     }
 
     private static String reply(String... words) {

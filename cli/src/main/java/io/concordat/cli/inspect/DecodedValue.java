@@ -1,5 +1,10 @@
 package io.concordat.cli.inspect;
 
+import java.util.regex.Pattern;
+import java.util.Collections;
+import java.util.TimeZone;
+import java.util.Calendar;
+import java.util.Date;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Message;
@@ -23,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns an object of a user's classes into a value for {@link Json}, with ids and times as the program prints them. */
 public final class DecodedValue {
+    /** A key of JSON is a string, so binary keys appear as the text of their JSON. */
+    public static final Pattern BINARY_KEY = Pattern.compile("\\{\\s*\"hex\"\\s*:\\s*\"([^\"]*)\"\\s*}");
+
     private final boolean isReply;
     private int items;
 
@@ -61,12 +69,20 @@ public final class DecodedValue {
             return item(number.stream().boxed().findAny(), depth);
         } else if (isReply && value instanceof OptionalDouble number) {
             return item(number.stream().boxed().findAny(), depth);
+        } else if (isReply && value.getClass() == Date.class) {
+            return ((Date) value).toInstant().toString();
+        } else if (isReply && value instanceof Calendar calendar) {
+            return calendar.toInstant().toString();
+        } else if (isReply && value instanceof TimeZone zone) {
+            return zone.getID();
         } else if (value instanceof Collection<?> collection) {
             return array(collection.toArray(), depth);
         } else if (value.getClass().isArray()) {
             return array(value, depth);
         } else if (value instanceof Map<?, ?> map) {
             return object(map, depth);
+        } else if (value instanceof Map.Entry<?, ?> entry && isOfJdk(value.getClass())) {
+            return object(Collections.singletonMap(entry.getKey(), entry.getValue()), depth);
         } else if (value instanceof Message message) {
             Map<String, Object> fields = new LinkedHashMap<>();
             message.getAllFields().forEach((field, content) -> fields.put(field.getName(), content));
@@ -101,6 +117,9 @@ public final class DecodedValue {
         Map<String, @Nullable Object> shown = new LinkedHashMap<>();
         for (Map.Entry<?, ?> entry : map.entrySet()) {
             Object key = item(entry.getKey() instanceof Enum<?> constant ? constant.name() : entry.getKey(), depth + 1);
+            if (entry.getKey() instanceof Bytes bytes && key instanceof String text && BINARY_KEY.matcher(text).matches()) {
+                key = ShownBytes.hex(bytes); // As text, it would stand for other bytes.
+            }
             shown.put(key instanceof Map<?, ?> ? Json.of(key) : String.valueOf(key), item(entry.getValue(), depth + 1));
         }
         return shown;

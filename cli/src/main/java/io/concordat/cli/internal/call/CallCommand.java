@@ -1,5 +1,10 @@
 package io.concordat.cli.internal.call;
 
+import io.concordat.runtime.internal.SavedText;
+import io.concordat.cli.Output;
+import java.nio.charset.CharacterCodingException;
+import java.nio.ByteBuffer;
+import java.io.IOException;
 import io.concordat.api.Outcome;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
@@ -40,6 +45,8 @@ import picocli.CommandLine.Parameters;
             "  concordat call Balance '{\"account\":\"ann\"}' --classpath bank.jar --machine ledger=bank.Ledger"
         })
 public final class CallCommand implements Callable<Integer> {
+    private static final int MAX_JSON_MIB = 16;
+
     @Parameters(
             index = "0",
             arity = "0..1",
@@ -51,8 +58,8 @@ public final class CallCommand implements Callable<Integer> {
             index = "1",
             arity = "0..1",
             paramLabel = "JSON",
-            description = "Its components, as one JSON object (default {}).")
-    private String fields = "{}";
+            description = "One JSON object (default {}), or - for stdin.")
+    private @Nullable String fields;
 
     @Mixin
     private final MachineOptions machines = new MachineOptions();
@@ -61,16 +68,42 @@ public final class CallCommand implements Callable<Integer> {
     private final WriteOptions options = new WriteOptions();
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         CalledMachine<?> machine = CalledMachine.of(chooseMachine());
         if (request == null) {
             options.output.list(machine.describeRequests());
         } else if (machine.isQuery(request)) {
-            query(machine, machine.encode(request, fields));
+            query(machine, encode(machine, request));
         } else {
-            submit(machine, machine.encode(request, fields));
+            submit(machine, encode(machine, request));
         }
         return 0;
+    }
+
+    private Bytes encode(CalledMachine<?> machine, String name) throws IOException {
+        if (fields != null) {
+            String json = fields.equals("-") ? readStandardInput() : fields;
+            return machine.encode(name, json.startsWith("\ufeff") ? json.substring(1) : json);
+        }
+        // Stdin is not examined: its writer may be slow, or it may belong to a loop around this command.
+        if (machine.hasComponents(name)) {
+            Output.say("note: without JSON, " + name + " gets no components. Pass - to read stdin, or {} for none.");
+        }
+        return machine.encode(name, "{}");
+    }
+
+    private static String readStandardInput() throws IOException {
+        byte[] saved = System.in.readNBytes((MAX_JSON_MIB << 20) + 1);
+        if (saved.length == 0 || saved.length > MAX_JSON_MIB << 20) {
+            throw CommandFailed.usage(
+                    saved.length == 0 ? "stdin is empty" : "stdin is too long",
+                    "one JSON object of at most " + MAX_JSON_MIB + " MiB");
+        }
+        try {
+            return SavedText.charset(saved).newDecoder().decode(ByteBuffer.wrap(saved)).toString();
+        } catch (CharacterCodingException e) {
+            throw CommandFailed.usage("stdin is not Unicode text", "JSON in UTF-8 or UTF-16");
+        }
     }
 
     /** Also chooses its group. Of several versions, the last one counts. */

@@ -65,6 +65,10 @@ final class CalledMachine<Q> {
         return Query.Returning.class.isAssignableFrom(type(request));
     }
 
+    boolean hasComponents(String request) {
+        return type(request).isRecord() && !json.form(type(request)).equals("{}");
+    }
+
     private Class<?> type(String request) {
         Class<?> type = requests.get(request);
         if (type == null) {

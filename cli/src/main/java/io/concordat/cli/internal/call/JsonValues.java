@@ -1,5 +1,9 @@
 package io.concordat.cli.internal.call;
 
+import io.concordat.cli.inspect.DecodedValue;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.TimeZone;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -62,7 +66,8 @@ final class JsonValues extends SimpleModule {
         addDeserializer(
                 UUID.class,
                 reader((parser, context) -> exactly(context.readValue(parser, String.class), UUID::fromString), null));
-        addKeyDeserializer(Bytes.class, keyReader(Bytes::utf8));
+        addDeserializer(TimeZone.class, reader(JsonValues::timeZone, null));
+        addKeyDeserializer(Bytes.class, keyReader(JsonValues::bytesOfKey));
         // Jackson parses the keys of maps without asking CheckedNumbers.
         EXACT_KEYS.forEach((type, parse) -> addKeyDeserializer(type, keyReader(key -> exactly(key, parse))));
         addKeyDeserializer(Float.class, keyReader(key -> inRange(key, Float.valueOf(key))));
@@ -130,11 +135,33 @@ final class JsonValues extends SimpleModule {
     private static Bytes bytes(JsonParser parser, DeserializationContext context) throws IOException {
         JsonNode value = context.readTree(parser);
         if (value.isTextual()) {
-            return Bytes.utf8(value.textValue());
+            return utf8(value.textValue());
         } else if (value.size() == 1 && value.path("hex").isTextual()) {
             return Bytes.fromHex(value.path("hex").textValue());
         }
         throw JsonMappingException.from(parser, "write bytes as a string, or as in {\"hex\":\"00ff\"}");
+    }
+
+    private static Bytes bytesOfKey(String key) {
+        Matcher binary = DecodedValue.BINARY_KEY.matcher(key);
+        return binary.matches() ? Bytes.fromHex(binary.group(1)) : utf8(key);
+    }
+
+    private static Bytes utf8(String text) {
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw new IllegalArgumentException("the text contains half of a surrogate pair");
+        }
+        return Bytes.utf8(text);
+    }
+
+    /** Jackson would read an unknown name as GMT. */
+    private static TimeZone timeZone(JsonParser parser, DeserializationContext context) throws IOException {
+        String name = context.readValue(parser, String.class);
+        TimeZone zone = TimeZone.getTimeZone(name);
+        if (zone.getID().equals("GMT") && !name.equals("GMT")) {
+            throw new IllegalArgumentException("there is no time zone '" + name + "'");
+        }
+        return zone;
     }
 
     private static <T> JsonDeserializer<T> reader(Reading<T> reading, @Nullable T ofNull) {

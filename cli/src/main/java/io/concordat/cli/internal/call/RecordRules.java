@@ -1,5 +1,10 @@
 package io.concordat.cli.internal.call;
 
+import java.util.stream.StreamSupport;
+import java.util.stream.Stream;
+import com.fasterxml.jackson.databind.introspect.VisibilityChecker;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonParser;
@@ -57,6 +62,21 @@ final class RecordRules extends JacksonAnnotationIntrospector {
                         .map(each -> new NamedType(each, each.getSimpleName()))
                         .toList()
                 : super.findSubtypes(type);
+    }
+
+    /** Jackson would pass a bare number or string to any constructor or {@code valueOf} that takes one. */
+    @Override
+    public VisibilityChecker<?> findAutoDetectVisibility(AnnotatedClass type, VisibilityChecker<?> usual) {
+        VisibilityChecker<?> declared = super.findAutoDetectVisibility(type, usual);
+        return isWrittenAsObject(type) ? declared.withCreatorVisibility(JsonAutoDetect.Visibility.NONE) : declared;
+    }
+
+    private boolean isWrittenAsObject(AnnotatedClass type) {
+        return !type.getRawType().getModule().isNamed()
+                && findSerializer(type) == null
+                && Stream.of(type.fields(), type.memberMethods())
+                        .flatMap(members -> StreamSupport.stream(members.spliterator(), false))
+                        .noneMatch(member -> member.hasAnnotation(JsonValue.class));
     }
 
     /** That annotation is meant for old bytes. Here it would hide a misspelled field. */

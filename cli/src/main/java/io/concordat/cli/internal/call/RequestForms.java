@@ -1,5 +1,9 @@
 package io.concordat.cli.internal.call;
 
+import com.fasterxml.jackson.databind.exc.InvalidFormatException;
+import java.util.Calendar;
+import java.util.Date;
+import java.util.Map;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -38,7 +42,8 @@ final class RequestForms {
         this.rules = new RecordRules(version);
         this.mapper = JsonMapper.builder()
                 .annotationIntrospector(rules)
-                .addModule(new JsonValues())
+                .addModule(new JsonValues().setDeserializerModifier(new DistinctKeys()))
+.defaultDateFormat(new ExactDates()).defaultLeniency(false)
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .enable(
                         DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
@@ -55,7 +60,7 @@ final class RequestForms {
 
     Object read(Class<?> type, String json) {
         // Kotlin has no record without components, so such a request is an enum with one constant.
-        if (type.isEnum() && type.getEnumConstants().length == 1 && json.equals("{}")) {
+        if (type.isEnum() && type.getEnumConstants().length == 1 && json.strip().matches("\\{\\s*}")) {
             return type.getEnumConstants()[0];
         }
         try (JsonParser parser = new CheckedNumbers(mapper.createParser(json))) {
@@ -89,10 +94,16 @@ final class RequestForms {
             return "the constructor threw " + e.getCause();
         } else if (e instanceof InvalidTypeIdException unknown) {
             return "there is no case " + unknown.getTypeId();
+        } else if (e instanceof InvalidFormatException invalid && isOldDate(invalid.getTargetType())) {
+            return "'" + invalid.getValue() + "' is no valid time, such as 2020-01-31T12:00:00.000Z";
         } else if (e instanceof MismatchedInputException) {
             return firstClause(e).startsWith("Missing required") ? "it is missing" : "the value does not fit";
         }
         return firstClause(e);
+    }
+
+    private static boolean isOldDate(Class<?> type) {
+        return Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type);
     }
 
     private static String firstClause(JsonProcessingException e) {
@@ -115,6 +126,8 @@ final class RequestForms {
             return "String|{\"hex\":String}";
         } else if (type.isMapLikeType()) {
             return "{" + form(type.getKeyType(), shown) + ":" + form(type.getContentType(), shown) + ",...}";
+        } else if (raw == Map.Entry.class) {
+            return "{" + form(type.containedTypeOrUnknown(0), shown) + ":" + form(type.containedTypeOrUnknown(1), shown) + "}";
         } else if (type.isContainerType()) {
             return "[" + form(type.getContentType(), shown) + ",...]";
         } else if (raw.isEnum()) {
