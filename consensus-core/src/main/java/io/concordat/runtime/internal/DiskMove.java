@@ -35,7 +35,8 @@ public final class DiskMove {
     public static final int MAX_OPEN_BYTES = 32 << 20;
 
     public static final String OPEN_RULE = "open() of a machine on disk may write at most 16 MiB, because its writes"
-            + " pass through the heap: convert the entries when you read them, or by commands";
+            + " pass through the heap. Each write counts " + OPEN_BYTES_PER_WRITE + " bytes more, so about 100,000"
+            + " small entries fit: convert the entries when you read them, or by commands";
 
     private final KeyedState heap;
     private final KeyedState voided;
