@@ -2,14 +2,6 @@ package io.concordat.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import java.nio.charset.StandardCharsets;
-import java.nio.charset.Charset;
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
-import java.util.TimeZone;
-import java.util.Calendar;
-import java.util.Date;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.concordat.Concordat;
 import io.concordat.api.Codec;
@@ -26,15 +18,22 @@ import io.concordat.node.RocksDbStore;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordMachine;
 import io.concordat.records.Since;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.math.BigDecimal;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.Calendar;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TimeZone;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -44,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls a user's machine from the command line. */
 @Tag("slow")
@@ -229,16 +229,17 @@ class CallTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "'price':{'cents':250}",
-        "'due':'2020-01-02T03:04:05.678Z'",
-        "'day':'1500-01-02T03:04:05Z'",
-        "'zone':'Europe/Paris'",
-        "'rates':{'2020-01-02T03:04:05Z':1}",
-        "'sizes':[{'{\\'hex\\':\\'00ff\\'}':7}]",
-        "'sizes':[{'{\\'hex\\':\\'7b22686578223a22227d\\'}':7}]", // these bytes spell {"hex":""}
-        "'page':[{'tea':{'cents':250}}]"
-    })
+    @ValueSource(
+            strings = {
+                "'price':{'cents':250}",
+                "'due':'2020-01-02T03:04:05.678Z'",
+                "'day':'1500-01-02T03:04:05Z'",
+                "'zone':'Europe/Paris'",
+                "'rates':{'2020-01-02T03:04:05Z':1}",
+                "'sizes':[{'{\\'hex\\':\\'00ff\\'}':7}]",
+                "'sizes':[{'{\\'hex\\':\\'7b22686578223a22227d\\'}':7}]", // these bytes spell {"hex":""}
+                "'page':[{'tea':{'cents':250}}]"
+            })
     void aComponentComesBackAsItWasTyped(String component) {
         assertThat(reply("Quote", "{" + component + "}")).contains(component);
     }
@@ -261,10 +262,16 @@ class CallTest {
         String json = "{\"note\":\"" + note + "\"}\r\n";
         String expected = call(SHOP, "Quote", json).exits(0).out();
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-            assertThat(piped(("\ufeff" + json).getBytes(charset), "Quote", "-").exits(0).out()).isEqualTo(expected);
+            assertThat(piped(("\ufeff" + json).getBytes(charset), "Quote", "-")
+                            .exits(0)
+                            .out())
+                    .isEqualTo(expected);
         }
         piped(Bytes.utf8("{ }\n").toArray(), "Usual", "-").exits(0);
-        assertThat(piped(json.getBytes(StandardCharsets.ISO_8859_1), "Quote", "-").exits(2).err()).contains("not Unicode");
+        assertThat(piped(json.getBytes(StandardCharsets.ISO_8859_1), "Quote", "-")
+                        .exits(2)
+                        .err())
+                .contains("not Unicode");
         assertThat(piped(new byte[0], "Quote", "-").exits(2).err()).contains("stdin is empty");
         assertThat(piped(new byte[(16 << 20) + 1], "Quote", "-").exits(2).err()).contains("too long", "16 MiB");
     }

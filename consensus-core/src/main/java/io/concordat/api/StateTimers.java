@@ -2,6 +2,8 @@ package io.concordat.api;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.WatchedState;
+import io.concordat.runtime.internal.WatchedState.TimerUse;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -12,6 +14,7 @@ import java.util.function.Consumer;
  * StateMachine#expire}. Use it only on the thread that calls the machine.
  */
 public final class StateTimers {
+    private final String name;
     private final KeyedState deadlines;
 
     /** Deadline, then key. */
@@ -25,12 +28,14 @@ public final class StateTimers {
         }
         // Maps begin with the plain length of their name.
         KeyedState own = state.scoped(Bytes.concat(Bytes.wrap(new byte[] {(byte) (128 + prefix.length())}), prefix));
+        this.name = name;
         this.deadlines = own.scoped(Bytes.utf8("k"));
         this.queue = own.scoped(Bytes.utf8("t"));
     }
 
     /** Sets the timer of {@code key}, in place of one that it has. */
     public void set(String key, long deadlineNanos) {
+        report(TimerUse.SET);
         cancel(key);
         Bytes time = ordered(deadlineNanos);
         deadlines.put(Bytes.utf8(key), time);
@@ -51,6 +56,7 @@ public final class StateTimers {
 
     /** The earliest deadline; {@link Long#MAX_VALUE} if there is no timer. */
     public long nextDeadline() {
+        report(TimerUse.ASKED);
         Map.Entry<Bytes, Bytes> first = queue.first(KeyRange.all());
         return first == null ? Long.MAX_VALUE : nanos(first.getKey());
     }
@@ -75,6 +81,12 @@ public final class StateTimers {
 
     public long count() {
         return deadlines.count(KeyRange.all());
+    }
+
+    private void report(TimerUse use) {
+        if (queue instanceof WatchedState watched) {
+            watched.timersUsed(name, use);
+        }
     }
 
     /** Sorts as unsigned bytes like the signed number. */

@@ -17,7 +17,7 @@ import io.concordat.simulation.internal.plan.ChangeKind;
 import io.concordat.simulation.internal.plan.FaultSelection;
 import io.concordat.simulation.internal.plan.GreyFault;
 import io.concordat.simulation.internal.plan.HandoverStep;
-import io.concordat.simulation.internal.plan.QueryWarning;
+import io.concordat.simulation.internal.plan.MachineWarnings;
 import io.concordat.simulation.internal.plan.SeededCpu;
 import io.concordat.simulation.internal.plan.SeededGrey;
 import io.concordat.simulation.internal.plan.SeededMix;
@@ -95,7 +95,7 @@ public final class Simulation {
     public Simulation workload(Workload other) {
         return changed(p -> {
             p.workload = other;
-            p.queryWarning = new QueryWarning();
+            p.warnings = new MachineWarnings();
             p.limits = AgreedLimits.in(MemoryPlan.ofTestCluster(Settings.NONE));
         });
     }
@@ -131,6 +131,11 @@ public final class Simulation {
      */
     public static Supplier<StateMachine> onDisk(Supplier<? extends StateMachine> machines) {
         return new OnSimulatedDisk(Objects.requireNonNull(machines, "machines"));
+    }
+
+    /** Whether a query that throws fails its seed, as a command does. By default, the first one is only printed. */
+    public Simulation failIfQueryThrows(boolean fails) {
+        return changed(p -> p.failIfQueryThrows = fails);
     }
 
     public Simulation nodes(int number) {
@@ -392,6 +397,10 @@ public final class Simulation {
                         seed,
                         behaviours)
                 .run();
-        return plan.trace.on() ? run.get() : Logs.muted(run);
+        if (plan.trace.on()) {
+            return run.get();
+        }
+        MachineWarnings warnings = plan.warnings;
+        return warnings == null ? Logs.muted(run) : Logs.muted(run, mistake -> warnings.mistake(seed, mistake));
     }
 }

@@ -15,7 +15,7 @@ import io.concordat.simulation.internal.faults.Healing;
 import io.concordat.simulation.internal.faults.InvalidChanges;
 import io.concordat.simulation.internal.faults.ProgressWatch;
 import io.concordat.simulation.internal.plan.ChangeKind;
-import io.concordat.simulation.internal.plan.QueryWarning;
+import io.concordat.simulation.internal.plan.MachineWarnings;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import io.concordat.simulation.internal.restore.SeededRestores;
 import io.concordat.simulation.internal.time.VirtualTime;
@@ -187,9 +187,9 @@ final class SimulationRun {
     }
 
     private void warnOfFailedQuery() {
-        QueryWarning warning = cluster.plan.queryWarning;
-        for (int group = 0; warning != null && group < cluster.possibleGroups(); group++) {
-            cluster.invariantsOf(group).machine.failedQuery().ifPresent(failure -> warning.print(seed, failure));
+        MachineWarnings warnings = cluster.plan.warnings;
+        for (int group = 0; warnings != null && group < cluster.possibleGroups(); group++) {
+            cluster.invariantsOf(group).machine.failedQuery().ifPresent(failure -> warnings.failedQuery(seed, failure));
         }
     }
 

@@ -1,10 +1,5 @@
 package io.concordat.cli.inspect;
 
-import java.util.regex.Pattern;
-import java.util.Collections;
-import java.util.TimeZone;
-import java.util.Calendar;
-import java.util.Date;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Message;
@@ -15,7 +10,10 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +21,8 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TimeZone;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -117,7 +117,9 @@ public final class DecodedValue {
         Map<String, @Nullable Object> shown = new LinkedHashMap<>();
         for (Map.Entry<?, ?> entry : map.entrySet()) {
             Object key = item(entry.getKey() instanceof Enum<?> constant ? constant.name() : entry.getKey(), depth + 1);
-            if (entry.getKey() instanceof Bytes bytes && key instanceof String text && BINARY_KEY.matcher(text).matches()) {
+            if (entry.getKey() instanceof Bytes bytes
+                    && key instanceof String text
+                    && BINARY_KEY.matcher(text).matches()) {
                 key = ShownBytes.hex(bytes); // As text, it would stand for other bytes.
             }
             shown.put(key instanceof Map<?, ?> ? Json.of(key) : String.valueOf(key), item(entry.getValue(), depth + 1));

@@ -1,5 +1,6 @@
 package io.concordat.runtime.internal;
 
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,7 +16,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * which looks like a defect in the output of a passing test. So the simulator mutes its own thread.
  */
 public final class Logs {
-    private static final ThreadLocal<@Nullable Boolean> MUTED = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Consumer<String>> MUTED = new ThreadLocal<>();
 
     private Logs() {}
 
@@ -31,14 +32,25 @@ public final class Logs {
 
     /** Runs {@code work} and drops what it logs on this thread. Other threads log as before. */
     public static <T> T muted(Supplier<T> work) {
-        boolean outermost = isAudible();
-        MUTED.set(true);
+        return muted(work, mistake -> {});
+    }
+
+    /** The same, but {@code mistakes} gets the texts of {@link #showIfMuted}. */
+    public static <T> T muted(Supplier<T> work, Consumer<String> mistakes) {
+        Consumer<String> outer = MUTED.get();
+        MUTED.set(mistakes);
         try {
             return work.get();
         } finally {
-            if (outermost) {
-                MUTED.remove();
-            }
+            MUTED.set(outer);
+        }
+    }
+
+    /** For a warning that concerns the user's code, and not an injected fault. */
+    public static void showIfMuted(String mistake) {
+        Consumer<String> mistakes = MUTED.get();
+        if (mistakes != null) {
+            mistakes.accept(mistake);
         }
     }
 

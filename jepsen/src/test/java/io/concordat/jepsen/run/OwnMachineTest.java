@@ -9,6 +9,9 @@ import io.concordat.jepsen.broken.StandIns;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.model.Model;
 import io.concordat.jepsen.workload.ServiceWorkload;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,10 +58,20 @@ class OwnMachineTest {
     void J3_aRunInWhichEveryCommandIsRefusedOrNoFaultStruckProvesNothing() {
         ServiceWorkload tooLarge = ServiceWorkload.of("maximum", new Maximum())
                 .command("offer", random -> 1L, number -> Bytes.wrap(new byte[1 << 23]), reply -> null);
-        RunResult result = ClusterUnderTest.of("raft", 1)
-                .under("kill")
-                .lasting(ofSeconds(2))
-                .run(tooLarge);
+        PrintStream original = System.err;
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        RunResult result;
+        try {
+            result = ClusterUnderTest.of("raft", 1)
+                    .under("kill")
+                    .lasting(ofSeconds(2))
+                    .run(tooLarge);
+        } finally {
+            System.setErr(original);
+        }
+        assertThat(printed.toString(StandardCharsets.UTF_8))
+                .containsSubsequence("s: starting", "s: running maximum", "s: checking", "s: verdict: unknown");
         assertThat(result.reasons())
                 .anyMatch(why -> why.contains("no 'offer' was answered"))
                 .anyMatch(why -> why.contains("'kill' never struck"));

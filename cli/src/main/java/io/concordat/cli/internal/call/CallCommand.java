@@ -1,10 +1,5 @@
 package io.concordat.cli.internal.call;
 
-import io.concordat.runtime.internal.SavedText;
-import io.concordat.cli.Output;
-import java.nio.charset.CharacterCodingException;
-import java.nio.ByteBuffer;
-import java.io.IOException;
 import io.concordat.api.Outcome;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
@@ -12,12 +7,17 @@ import io.concordat.change.internal.MachineOfType;
 import io.concordat.change.internal.MachineVersions;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
+import io.concordat.cli.Output;
 import io.concordat.cli.internal.MachineOptions;
 import io.concordat.cli.proof.WriteOptions;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
+import io.concordat.runtime.internal.SavedText;
 import io.concordat.simulation.internal.machines.SimulatedKeyedStore;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +100,10 @@ public final class CallCommand implements Callable<Integer> {
                     "one JSON object of at most " + MAX_JSON_MIB + " MiB");
         }
         try {
-            return SavedText.charset(saved).newDecoder().decode(ByteBuffer.wrap(saved)).toString();
+            return SavedText.charset(saved)
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(saved))
+                    .toString();
         } catch (CharacterCodingException e) {
             throw CommandFailed.usage("stdin is not Unicode text", "JSON in UTF-8 or UTF-16");
         }

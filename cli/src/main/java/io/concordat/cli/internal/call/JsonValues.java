@@ -1,9 +1,5 @@
 package io.concordat.cli.internal.call;
 
-import io.concordat.cli.inspect.DecodedValue;
-import java.nio.charset.StandardCharsets;
-import java.util.regex.Matcher;
-import java.util.TimeZone;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -18,15 +14,19 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.cli.inspect.DecodedValue;
 import io.concordat.records.RecordCodec;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TimeZone;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
 /** Reads optionals, times and bytes in the forms in which replies show them. Jackson has no readers for these. */

@@ -1,9 +1,5 @@
 package io.concordat.cli.internal.call;
 
-import com.fasterxml.jackson.databind.exc.InvalidFormatException;
-import java.util.Calendar;
-import java.util.Date;
-import java.util.Map;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -14,6 +10,7 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.exc.InvalidFormatException;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
@@ -26,7 +23,10 @@ import io.concordat.bytes.Bytes;
 import io.concordat.cli.CommandFailed;
 import io.concordat.records.internal.version.MachineVersion;
 import java.io.IOException;
+import java.util.Calendar;
+import java.util.Date;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,7 +43,8 @@ final class RequestForms {
         this.mapper = JsonMapper.builder()
                 .annotationIntrospector(rules)
                 .addModule(new JsonValues().setDeserializerModifier(new DistinctKeys()))
-.defaultDateFormat(new ExactDates()).defaultLeniency(false)
+                .defaultDateFormat(new ExactDates())
+                .defaultLeniency(false)
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .enable(
                         DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
@@ -127,7 +128,8 @@ final class RequestForms {
         } else if (type.isMapLikeType()) {
             return "{" + form(type.getKeyType(), shown) + ":" + form(type.getContentType(), shown) + ",...}";
         } else if (raw == Map.Entry.class) {
-            return "{" + form(type.containedTypeOrUnknown(0), shown) + ":" + form(type.containedTypeOrUnknown(1), shown) + "}";
+            return "{" + form(type.containedTypeOrUnknown(0), shown) + ":" + form(type.containedTypeOrUnknown(1), shown)
+                    + "}";
         } else if (type.isContainerType()) {
             return "[" + form(type.getContentType(), shown) + ",...]";
         } else if (raw.isEnum()) {

@@ -109,7 +109,9 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
     @Override
     public void expire(Expiry due) {
         advance(due);
-        Call call = new Call("expire() at cluster time", clusterNanos, Bytes.EMPTY, ++timers);
+        boolean moves = machine instanceof MachineOnDisk onDisk && onDisk.stepIsDue(clusterNanos);
+        String kind = moves ? "the move to disk at cluster time" : EarlierCommands.TIMER;
+        Call call = new Call(kind, clusterNanos, Bytes.EMPTY, ++timers);
         run("expire", timersKnown ? call : null, () -> machine.expire(due));
     }
 

@@ -40,7 +40,11 @@ public final class WriteComparison extends WriteListener {
     }
 
     /** Identifies a call at all members. {@code at} completes {@code kind}: an index or a time. */
-    record Call(String kind, long at, Bytes subject, long number) {}
+    record Call(String kind, long at, Bytes subject, long number) {
+        boolean isTimer() {
+            return kind.equals(EarlierCommands.TIMER);
+        }
+    }
 
     private record Seen(int member, @Nullable Bytes command, SortedMap<Bytes, Write> writes, @Nullable Bytes reply) {
         long bytes() {
@@ -151,10 +155,15 @@ public final class WriteComparison extends WriteListener {
         return EarlierCommands.list(
                 first.entrySet().stream()
                         .takeWhile(each -> !each.getKey().equals(call))
-                        .filter(each -> each.getValue().command() != null)
+                        .filter(each -> each.getValue().command() != null
+                                || each.getKey().isTimer())
                         .toList(),
+                each -> each.getKey().isTimer(),
                 each -> {
-                    Bytes command = Objects.requireNonNull(each.getValue().command());
+                    Bytes command = each.getValue().command();
+                    if (command == null) {
+                        return each.getKey().kind() + " " + each.getKey().at();
+                    }
                     Bytes reply = each.getValue().reply();
                     return each.getKey().at() + "  " + commandText.apply(command) + " -> "
                             + (reply == null ? "failed" : Printable.of(reply, repliesTo.apply(command)));

@@ -94,6 +94,7 @@ public final class ClientInvariants {
                     "expire() at cluster time " + clusterNanos + ": " + FailedCall.withUsersLines(e)
                             + history.describeLast());
         }
+        history.addTimer(clusterNanos);
     }
 
     /** A replica uses the machine that follows so many upgrades. The model learns of each new version once. */
@@ -159,7 +160,8 @@ public final class ClientInvariants {
         checks.require(
                 found.isEmpty(),
                 invariant,
-                () -> model.describe(request, reply) + " at index " + index + found + history.describeUpTo(index));
+                () -> model.describe(request, reply) + " at index " + index + found
+                        + history.describeUpTo(index, batchTimes.getOrDefault(index, Long.MAX_VALUE)));
     }
 
     /** An operation begins. Keep the result for {@link #answered}. */

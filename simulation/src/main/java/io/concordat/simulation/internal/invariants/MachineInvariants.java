@@ -26,6 +26,7 @@ public final class MachineInvariants {
     private final ModelledCommands history;
     private final WriteComparison writes;
     private @Nullable FailedCall failedQuery;
+    private boolean failIfQueryThrows;
 
     MachineInvariants(Checks checks, Workload.Model model, ModelledCommands history) {
         this.history = history;
@@ -46,13 +47,18 @@ public final class MachineInvariants {
         return new DiagnosedMachine(machine, node, writes, this::failed, index -> 0);
     }
 
+    public void failIfQueryThrows(boolean fails) {
+        failIfQueryThrows = fails;
+    }
+
     private void failed(FailedCall call) {
         if (call.thrown() instanceof IntendedFailure) {
             return;
         }
-        if (!WITHOUT_ROLLBACK.contains(call.method())) {
+        boolean isQuery = call.method().equals("query");
+        if (!WITHOUT_ROLLBACK.contains(call.method()) || (isQuery && failIfQueryThrows)) {
             checks.violated("machine-throws-nothing", call.describe(model::describeRequest) + history.describeLast());
-        } else if (call.method().equals("query") && failedQuery == null) {
+        } else if (isQuery && failedQuery == null) {
             failedQuery = call;
         }
     }

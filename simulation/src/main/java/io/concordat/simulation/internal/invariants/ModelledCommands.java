@@ -6,32 +6,39 @@ import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
-/** The commands that the model of one group has seen, for the report of a violation. */
+/** The commands and timers that the model of one group has seen, for the report of a violation. */
 final class ModelledCommands {
     private final Workload.Model model;
-    private final List<Executed> commands = new ArrayList<>();
+    private final List<Call> calls = new ArrayList<>();
 
-    private record Executed(CommandPosition position, Bytes command, Bytes reply) {}
+    /** {@code at} is the index of a command, or the cluster time of a timer. */
+    private record Call(boolean isTimer, long at, Supplier<String> text) {}
 
     ModelledCommands(Workload.Model model) {
         this.model = model;
     }
 
     void add(CommandPosition position, Bytes command, Bytes reply) {
-        commands.add(new Executed(position, command, reply));
+        calls.add(new Call(false, position.index(), () -> position + "  " + model.describe(command, reply)));
+    }
+
+    void addTimer(long clusterNanos) {
+        calls.add(new Call(true, clusterNanos, () -> EarlierCommands.TIMER + " " + clusterNanos));
     }
 
     String describeLast() {
-        return describeUpTo(Long.MAX_VALUE);
+        return describeUpTo(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    /** A query may have read an older state, on which later commands had no effect. */
-    String describeUpTo(long index) {
+    /** A query may have read an older state, on which later calls had no effect. */
+    String describeUpTo(long index, long clusterNanos) {
         return EarlierCommands.list(
-                commands.stream()
-                        .takeWhile(each -> each.position.index() <= index)
+                calls.stream()
+                        .takeWhile(each -> each.at <= (each.isTimer ? clusterNanos : index))
                         .toList(),
-                each -> each.position + "  " + model.describe(each.command, each.reply));
+                Call::isTimer,
+                each -> each.text.get());
     }
 }

@@ -68,7 +68,10 @@ public final class SimulationPlan implements Cloneable {
     public boolean services;
     public Workload workload = REGISTERS;
     /** Null for the simulator's own machine. */
-    public @Nullable QueryWarning queryWarning;
+    public @Nullable MachineWarnings warnings;
+
+    public boolean failIfQueryThrows;
+
     /** Some seeds lower them. */
     public Limits limits = Limits.DEFAULTS;
     /** Replaces the machine of the workload. */
