@@ -40,6 +40,12 @@ final class TutorialShell implements AutoCloseable {
     }
 
     void run(String command, List<String> expected) throws Exception {
+        if (command.startsWith("concordat call Add ")) {
+            // This module lacks the command line, so TutorialCallsTest checks the output.
+            String task = command.replaceFirst(".*\"task\":\"(\\w+)\".*", "$1");
+            java(List.of("java", "jobs.Client", "c/client.toml", "add", task));
+            return;
+        }
         int before = output.getOut().length();
         List<String> words = List.of(command.replaceFirst("; wait .*", "").split(" "));
         switch (words.get(0)) {
