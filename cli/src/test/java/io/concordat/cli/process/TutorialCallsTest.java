@@ -41,12 +41,16 @@ class TutorialCallsTest {
                 .toList();
         assertThat(calls).isNotEmpty();
 
-        try (URLClassLoader project = new URLClassLoader(new URL[] {classes.toUri().toURL()});
+        try (URLClassLoader project =
+                        new URLClassLoader(new URL[] {classes.toUri().toURL()});
                 Node node = Concordat.node(home.resolve("c/node-1"))
-                        .host("jobs", (StateMachine) project.loadClass("jobs.JobQueue").getConstructor().newInstance())
+                        .host("jobs", (StateMachine) project.loadClass("jobs.JobQueue")
+                                .getConstructor()
+                                .newInstance())
                         .start()) {
             for (MatchResult call : calls) {
-                assertThat(new Shell(home).concordat(call.group(1)).exits(0).out()).isEqualToIgnoringNewLines(call.group(2));
+                assertThat(new Shell(home).concordat(call.group(1)).exits(0).out())
+                        .isEqualToIgnoringNewLines(call.group(2));
             }
         }
     }
