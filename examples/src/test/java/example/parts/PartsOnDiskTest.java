@@ -254,6 +254,24 @@ class PartsOnDiskTest {
         }
     }
 
+    @Test
+    void aMoveIsRefusedUntilItsVolumeHasRoom() throws Exception {
+        SimulatedKeyedStore store = new SimulatedKeyedStore();
+        List<Supplier<StateMachine>> versions =
+                List.of(Orders::new, () -> new MachineOnDisk(GROUP, new Orders(), () -> store));
+        try (TestCluster cluster =
+                TestCluster.raft(1).host(GROUP, new MachineVersions(versions)).start()) {
+            store.runLow(true);
+            assertThatThrownBy(cluster::upgrade).hasMessageContaining("the volume of its durable store lacks");
+            fill(orders(cluster.node(1)));
+            store.runLow(false);
+            // A restart forgets the refusal, which a member keeps for a while after a slow trial.
+            cluster.deploy(GROUP, versions);
+            cluster.upgrade();
+            assertWhole(orders(cluster.node(1)));
+        }
+    }
+
     private Node start(Supplier<StateMachine> machines) throws Exception {
         return Concordat.node(home.resolve("c/node-1")).host(GROUP, machines).start();
     }

@@ -64,11 +64,7 @@ public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls,
 
     /** As {@link StateMachine#durableStore}. Throws {@link MachineFailure}. */
     public @Nullable DurableStore store() {
-        return storeOf(create());
-    }
-
-    @Nullable
-    DurableStore storeOf(StateMachine machine) {
+        StateMachine machine = create();
         return calls.reading("durableStore", () -> Optional.ofNullable(machine.durableStore()))
                 .orElse(null);
     }

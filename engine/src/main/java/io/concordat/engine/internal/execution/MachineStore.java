@@ -37,7 +37,11 @@ final class MachineStore {
     static @Nullable MachineStore open(MachineSource source, StateMachine machine, long index, View state) {
         source.calls().watch(null);
         Summary recorded = StoreRecord.read(state);
-        DurableStore store = source.storeOf(machine);
+        DurableStore store = source.calls()
+                .reading(
+                        "durableStore",
+                        () -> Optional.ofNullable(source.keeper().claim(machine::durableStore)))
+                .orElse(null);
         source.calls().reading("durableStore", () -> {
             if (store != null) {
                 source.keeper().open(store, index, recorded);

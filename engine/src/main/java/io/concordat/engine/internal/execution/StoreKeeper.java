@@ -28,4 +28,15 @@ public interface StoreKeeper {
 
     /** The working state has this summary, after a batch or when a machine opens. Does not block. */
     default void reached(Summary state) {}
+
+    /** As {@link io.concordat.api.StateMachine#durableStore}. */
+    interface Finder {
+        @Nullable
+        DurableStore find() throws IOException;
+    }
+
+    /** The machine's store, which belongs to this group from now on; null if it has none. */
+    default @Nullable DurableStore claim(Finder machine) throws IOException {
+        return machine.find();
+    }
 }

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.host;
 
 import io.concordat.api.DurableStore;
+import io.concordat.api.View;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Charters;
@@ -11,7 +12,6 @@ import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
-import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.StoreKeeper;
 import io.concordat.engine.internal.execution.Thrown;
@@ -23,26 +23,21 @@ import io.concordat.engine.internal.store.StoreState;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
 import java.io.IOError;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import org.slf4j.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the calls with which the machines of a proposed configuration would begin, on states that are thrown away.
  * After the handover, an exception in one of them would stop every member, with all its groups.
  */
 final class MachineTrial {
-    private static final Logger LOG = Logs.of(MachineTrial.class);
-
     /** A member is not told when another one refuses the change, or when the administrator gives it up. */
     private static final long STORES_KEPT_NANOS = 60_000_000_000L;
 
@@ -50,12 +45,10 @@ final class MachineTrial {
     private final Configuration present;
     private final Configuration next;
     private final HostSetup setup;
+    private final TrialStores stores;
 
-    /** Confined to the loop on which new groups are tried. */
+    /** Confined to {@link #storeLoop}. */
     private final Set<String> typesTriedOnAStore = new TreeSet<>();
-
-    /** The new groups of a type whose stores were opened. The store of a single group cannot be opened again. */
-    private final Queue<GroupDefinition> withOpenStore = new ConcurrentLinkedQueue<>();
 
     private volatile boolean refused;
 
@@ -65,6 +58,7 @@ final class MachineTrial {
         this.present = present;
         this.next = next;
         this.setup = setup;
+        this.stores = new TrialStores(groups, present, next, setup);
     }
 
     /** What machines see of a change. A retry may differ in the rest, such as a generated key or a group's floor. */
@@ -91,55 +85,86 @@ final class MachineTrial {
 
     /** Fails with {@link StartRefused}. */
     CompletableFuture<Void> run() {
-        CompletableFuture<Void> tried =
-                CompletableFuture.allOf(groupsToTry().stream().map(this::run).toArray(CompletableFuture[]::new));
-        return tried.handle((done, failure) -> failure == null).thenCompose(passed -> {
-            if (withOpenStore.isEmpty()) {
-                return tried;
-            }
-            Loop loop = Objects.requireNonNull(groups.get(0)).parts.loop("trial");
-            if (passed) {
-                loop.execute(() -> loop.schedule(STORES_KEPT_NANOS, this::releaseUnusedStores));
-                return tried;
-            }
-            return tried.whenCompleteAsync((done, failure) -> releaseUnusedStores(), loop);
-        });
+        List<GroupDefinition> all = groupsToTry();
+        // Other changes, such as a removal, must not wait behind a slow trial on that loop.
+        return all.stream().anyMatch(this::mayGetStore)
+                ? CompletableFuture.completedFuture(all).thenComposeAsync(this::runWithStores, storeLoop())
+                : runEach(all);
     }
 
-    /** A group that is created after all opens its store again. */
-    private void releaseUnusedStores() {
-        for (GroupDefinition group : withOpenStore) {
-            Runnable giveBack = groups.removed.lendStore(group.name());
-            try {
-                DurableStore store = wasCreated(group)
-                        ? null
-                        : machines(group, StoreKeeper.NONE).store();
-                if (store != null) {
-                    trialCheckpoints().discard(store);
+    private boolean mayGetStore(GroupDefinition group) {
+        return group.services().isEmpty() && !present.group(group.id()).equals(Optional.of(group));
+    }
+
+    /** Everything that touches a store before a group has claimed it runs here. */
+    private Loop storeLoop() {
+        return Objects.requireNonNull(groups.get(0)).parts.loop("trial");
+    }
+
+    private CompletableFuture<Void> runEach(List<GroupDefinition> all) {
+        return CompletableFuture.allOf(all.stream().map(this::run).toArray(CompletableFuture[]::new));
+    }
+
+    private CompletableFuture<Void> runWithStores(List<GroupDefinition> all) {
+        CompletableFuture<Void> tried = openStores(all).thenCompose(opened -> runEach(all));
+        if (stores.isEmpty()) {
+            return tried;
+        }
+        return tried.whenCompleteAsync(
+                (done, failure) -> {
+                    if (failure == null) {
+                        storeLoop().schedule(STORES_KEPT_NANOS, stores::releaseUnused);
+                    } else {
+                        stores.releaseUnused();
+                    }
+                },
+                storeLoop());
+    }
+
+    private CompletableFuture<Void> openStores(List<GroupDefinition> all) {
+        for (GroupDefinition group : all) {
+            if (mayGetStore(group)) {
+                StartRefused refusal = attempt(group, () -> openStore(group));
+                if (refusal != null) {
+                    return CompletableFuture.failedFuture(refusal);
                 }
-            } catch (IOException | MachineFailure e) {
-                LOG.warn(
-                        "Group {} was not created, but its durable store stays open: {}", group.name(), e.getMessage());
-            } finally {
-                giveBack.run();
             }
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private void openStore(GroupDefinition group) throws IOException, StartRefused {
+        MachineSource machines = machines(group, StoreKeeper.NONE);
+        GroupHost host = groups.get(group.id());
+        if (present.group(group.id()).isEmpty()) {
+            beforeCreation(group, () -> stores.open(group, machines, null));
+        } else if (host == null) {
+            throw overtaken();
+        } else {
+            stores.open(group, machines, Objects.requireNonNull(host.current.get()));
         }
     }
 
-    /** Whether this or another change has given the store to a group, whose removal releases it. */
-    private boolean wasCreated(GroupDefinition group) {
-        Configuration now = groups.configuration();
-        return now.group(group.name()).isPresent()
-                || now.hasRemoved(group.id())
-                || !groups.removed.erased(group.name()).isDone();
+    private interface Step {
+        void run() throws IOException, StartRefused;
     }
 
-    private StoreCheckpoints trialCheckpoints() {
-        return new StoreCheckpoints(setup.cluster(), StoreCheckpoints.TRIAL, setup.self(), present::hasRemoved);
+    /** Returns null if {@code step} succeeds. */
+    private @Nullable StartRefused attempt(GroupDefinition group, Step step) {
+        try {
+            step.run();
+            return null;
+        } catch (StartRefused e) {
+            return e;
+        } catch (IOException | RuntimeException | LinkageError | AssertionError | IOError e) {
+            String what = present.group(group.id()).isEmpty() ? " cannot begin: " : " cannot continue on its state: ";
+            return new StartRefused(ErrorCode.USAGE, "group " + group.name() + what + Thrown.describe(e));
+        }
     }
 
     private CompletableFuture<Void> run(GroupDefinition group) {
         GroupDefinition before = present.group(group.id()).orElse(null);
+        boolean getsStore = stores.has(group);
         GroupHost host = groups.get(before == null ? 0 : group.id());
         if (host == null) {
             return CompletableFuture.failedFuture(overtaken());
@@ -155,24 +180,27 @@ final class MachineTrial {
             } else if (group.equals(before) && !group.services().isEmpty() && frozen.own() == null) {
                 tried.complete(null);
             } else {
+                // Commands continue during the trial, so the store is frozen together with the heap.
+                View stored = before == null || group.equals(before)
+                        ? null
+                        : replica.context.store().checkpoints().freezeWorking();
                 // On the loop that hashes, a long trial would hold up the checkpoints of PBFT.
-                replica.context.parts().loop("trial").execute(() -> {
-                    try {
-                        if (before != null) {
-                            tryOnState(group, !group.equals(before), replica, frozen);
-                        } else if (!refused) {
-                            tryNew(group);
+                Loop loop = getsStore ? storeLoop() : replica.context.parts().loop("trial");
+                loop.execute(() -> {
+                    StartRefused refusal = attempt(group, () -> {
+                        try (stored) {
+                            if (before != null) {
+                                tryOnState(group, !group.equals(before), replica, frozen, stored);
+                            } else if (!refused) {
+                                beforeCreation(group, () -> tryNew(group));
+                            }
                         }
+                    });
+                    if (refusal == null) {
                         tried.complete(null);
-                    } catch (StartRefused e) {
-                        tried.completeExceptionally(e);
-                    } catch (IOException | RuntimeException | LinkageError | AssertionError | IOError e) {
-                        String what = before == null ? " cannot begin: " : " cannot continue on its state: ";
-                        tried.completeExceptionally(
-                                new StartRefused(ErrorCode.USAGE, "group " + group.name() + what + Thrown.describe(e)));
-                    }
-                    if (tried.isCompletedExceptionally()) {
+                    } else {
                         refused = true;
+                        tried.completeExceptionally(refusal);
                     }
                 });
             }
@@ -184,34 +212,32 @@ final class MachineTrial {
         return new StartRefused(ErrorCode.NOT_READY, "another change is under way");
     }
 
-    private void tryNew(GroupDefinition group) throws IOException, StartRefused {
+    /** The new group does not start while {@code step} runs. */
+    private void beforeCreation(GroupDefinition group, Step step) throws IOException, StartRefused {
         Runnable giveBack = groups.removed.lendStore(group.name());
         try {
             // A quorum may have made the change without this member, so that the group already runs on its store.
             if (groups.configuration().epoch() != present.epoch()) {
                 throw overtaken();
             }
-            StoreCheckpoints checkpoints = trialCheckpoints();
-            MachineSource machines = machines(group, checkpoints);
-            DurableStore store = group.services().isEmpty() ? machines.store() : null;
-            if (store == null) {
-                begin(group, machines);
-                return;
-            }
-            if (next.typeOf(group).isPresent()) {
-                withOpenStore.add(group);
-            }
-            checkpoints.requireContinuation(store);
-            groups.node().epochs().checkNewStore(group.name());
-            if (!machines.isOneObject() && isFirstOfItsType(group)) {
-                try {
-                    begin(group, machines);
-                } finally {
-                    checkpoints.emptyIfAbandoned(store);
-                }
-            }
+            step.run();
         } finally {
             giveBack.run();
+        }
+    }
+
+    private void tryNew(GroupDefinition group) throws IOException {
+        StoreCheckpoints checkpoints = stores.trialCheckpoints();
+        MachineSource machines = machines(group, checkpoints);
+        DurableStore store = stores.has(group) ? machines.store() : null;
+        if (store == null) {
+            begin(group, machines);
+        } else if (!machines.isOneObject() && isFirstOfItsType(group)) {
+            try {
+                begin(group, machines);
+            } finally {
+                checkpoints.emptyIfAbandoned(store);
+            }
         }
     }
 
@@ -229,7 +255,8 @@ final class MachineTrial {
         }
     }
 
-    private void tryOnState(GroupDefinition group, boolean changed, Replica replica, FrozenGroup frozen)
+    private void tryOnState(
+            GroupDefinition group, boolean changed, Replica replica, FrozenGroup frozen, @Nullable View stored)
             throws IOException {
         MachineSource machines = machines(group, StoreKeeper.NONE);
         StoreCheckpoints checkpoints = replica.context.store().checkpoints();
@@ -239,7 +266,7 @@ final class MachineTrial {
             // A store has one working state, so a second machine is opened only on one that can refuse its writes.
             StoreState keyed = StoreState.of(store);
             if (keyed != null && changed && !machines.isOneObject()) {
-                machines.tryOpen(frozen.view(), keyed, next.revision());
+                keyed.reading(stored, () -> machines.tryOpen(frozen.view(), keyed, next.revision()));
             }
         } else if (!changed && machines.isOneObject()) {
             // A machine that was passed as one object must not be opened while it runs.

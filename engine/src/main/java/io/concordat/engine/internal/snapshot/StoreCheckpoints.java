@@ -2,11 +2,14 @@ package io.concordat.engine.internal.snapshot;
 
 import io.concordat.api.DurableStore;
 import io.concordat.api.DurableStore.Summary;
+import io.concordat.api.KeyedStore;
+import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.StoreKeeper;
 import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.store.StoreEntries;
+import io.concordat.engine.internal.store.StoreState;
 import io.concordat.error.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 public final class StoreCheckpoints implements StoreKeeper {
     /** In place of the number of a group that is only proposed. Another group may get that number. */
     public static final int TRIAL = -1;
+
+    /** For a program's own kinds of stores, where two objects may stand for the same database. */
+    private static final Object OTHER_CLAIMS = new Object();
 
     private final Pattern ofThisMember;
     private final IntPredicate removed;
@@ -83,6 +89,11 @@ public final class StoreCheckpoints implements StoreKeeper {
         return store != null || finder != null;
     }
 
+    /** Whether this is the name of the checkpoint at index 0. */
+    public static boolean isOrigin(String checkpoint) {
+        return checkpoint.matches("[0-9a-f]+-\\d+-\\d+-0");
+    }
+
     String name(long index, Summary state) {
         return String.format(
                 Locale.ROOT, "%s%020d-%s", owner, index, state.digest().toHex().substring(0, 16));
@@ -95,7 +106,7 @@ public final class StoreCheckpoints implements StoreKeeper {
         DurableStore known = store;
         if (known == null) {
             Callable<@Nullable DurableStore> machines = finder;
-            known = machines == null ? null : call("durableStore", machines);
+            known = machines == null ? null : claim(() -> call("durableStore", machines));
             if (known == null) {
                 throw new StorageException(
                         ErrorCode.USAGE,
@@ -103,17 +114,48 @@ public final class StoreCheckpoints implements StoreKeeper {
                                 + ". Host a machine that has the member's store; to recover, pass it to"
                                 + " ClusterRecovery.host");
             }
-            adopt(known);
         }
         return known;
     }
 
+    /** One step, so that {@link #releaseUnclaimed} cannot close the store between finding and claiming it. */
+    @Override
+    public synchronized @Nullable DurableStore claim(Finder machine) throws IOException {
+        DurableStore found = machine.find();
+        if (found != null) {
+            adopt(found);
+        }
+        return found;
+    }
+
+    /** Two groups that both found a store unowned would undo each other's writes, so the lock is the store's. */
     private synchronized void adopt(DurableStore found) throws IOException {
         if (store != found) {
-            if (requireOwn(found).isEmpty()) {
-                run("save", () -> found.save(origin));
+            synchronized (claimLock(found)) {
+                if (requireOwn(found).isEmpty()) {
+                    run("save", () -> found.save(origin));
+                }
             }
             store = found;
+        }
+    }
+
+    private static Object claimLock(DurableStore of) throws IOException {
+        return of instanceof KeyedStore keyed && call("state", keyed::state) instanceof StoreState state
+                ? state.claimLock
+                : OTHER_CLAIMS;
+    }
+
+    /** Lets the program close and delete a store that a trial has opened for this group, unless it has an owner. */
+    public synchronized void releaseUnclaimed(Finder machine) throws IOException {
+        DurableStore found = machine.find();
+        if (found != null) {
+            synchronized (claimLock(found)) {
+                emptyIfAbandoned(found);
+                if (list(found).isEmpty()) {
+                    discard(found);
+                }
+            }
         }
     }
 
@@ -167,7 +209,8 @@ public final class StoreCheckpoints implements StoreKeeper {
         DurableStore present = working;
         if (present != null && next != present) {
             throw new IOException("all machines of a group must return the same object from durableStore()."
-                    + " If the group runs with onDisk, host every later version with onDisk and the same name too");
+                    + " If the group runs with onDisk, host every later version with the same kind of onDisk"
+                    + " and the same name");
         }
         if (present == null && next != null) {
             requireOwn(next);
@@ -185,6 +228,16 @@ public final class StoreCheckpoints implements StoreKeeper {
      */
     public long bytes() {
         return bytes;
+    }
+
+    public boolean runsOn(DurableStore other) {
+        return working == other;
+    }
+
+    /** The entries as of the last batch; null unless the machine has a keyed store. Close it. */
+    public @Nullable View freezeWorking() {
+        StoreState keyed = StoreState.of(working);
+        return keyed == null ? null : keyed.freezeLastBatch();
     }
 
     /** Whether a machine was opened on a store. */

@@ -28,6 +28,12 @@ public final class StoreState implements BatchedState, MoveTarget {
     /** By thread, because the trial of a new version opens its machine while the old one runs. */
     private final Map<Thread, Opening> openings = new ConcurrentHashMap<>();
 
+    /** The threads that are inside {@link #reading}. */
+    private final Map<Thread, View> pinned = new ConcurrentHashMap<>();
+
+    /** Held while a group checks that the store has no owner, and marks it as its own. */
+    public final Object claimLock = new Object();
+
     private volatile BufferedDatabase database;
 
     private volatile Runnable writeCheck = this::refuseWithoutNode;
@@ -115,6 +121,23 @@ public final class StoreState implements BatchedState, MoveTarget {
         }
     }
 
+    /** Runs {@code code}, whose reads on this thread see {@code frozen} in place of the working state, if given. */
+    public void reading(@Nullable View frozen, Runnable code) {
+        if (frozen != null) {
+            // The wrapper ignores close(), so it can be handed out many times.
+            pinned.put(Thread.currentThread(), KeyedState.readOnly(frozen));
+        }
+        try {
+            code.run();
+        } finally {
+            pinned.remove(Thread.currentThread());
+        }
+    }
+
+    private @Nullable View pinnedView() {
+        return pinned.isEmpty() ? null : pinned.get(Thread.currentThread());
+    }
+
     @Override
     public void opened(Opened move) {
         Opening opening = openings.get(Thread.currentThread());
@@ -134,7 +157,12 @@ public final class StoreState implements BatchedState, MoveTarget {
     }
 
     @Override
-    public synchronized @Nullable Bytes get(Bytes key) {
+    public @Nullable Bytes get(Bytes key) {
+        View frozen = pinnedView();
+        return frozen == null ? getWorking(key) : frozen.get(key);
+    }
+
+    private synchronized @Nullable Bytes getWorking(Bytes key) {
         return database.get(key);
     }
 
@@ -179,7 +207,8 @@ public final class StoreState implements BatchedState, MoveTarget {
     }
 
     private synchronized View forScan() {
-        return database.forScan();
+        View frozen = pinnedView();
+        return frozen == null ? database.forScan() : frozen;
     }
 
     /**
@@ -188,6 +217,10 @@ public final class StoreState implements BatchedState, MoveTarget {
      */
     @Override
     public View freeze() {
+        View frozen = pinnedView();
+        if (frozen != null) {
+            return frozen;
+        }
         boolean ofMachine = inCall.getAsBoolean() || helpsCall.getAsBoolean();
         synchronized (this) {
             return ofMachine || helped ? database.freezePresent() : database.freezeCommitted();
@@ -196,7 +229,8 @@ public final class StoreState implements BatchedState, MoveTarget {
 
     @Override
     public synchronized View freezeLastBatch() {
-        return database.freezeCommitted();
+        View frozen = pinnedView();
+        return frozen == null ? database.freezeCommitted() : frozen;
     }
 
     /** Call it regularly: the ages of views are only as exact as its interval. */
@@ -205,7 +239,7 @@ public final class StoreState implements BatchedState, MoveTarget {
     }
 
     /** Not synchronized, so that a slow file system holds up no command. */
-    long spareBytes() throws IOException {
+    public long spareBytes() throws IOException {
         return database.spareBytes();
     }
 

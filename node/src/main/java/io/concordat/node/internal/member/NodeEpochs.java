@@ -328,7 +328,7 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
             throw new StartRefused(
                     ErrorCode.USAGE,
                     Advice.with(
-                            "group " + group + " cannot begin: " + error,
+                            "group " + group + ": " + error,
                             "Restart the members with a higher limit on open files (ulimit -n), 20 more for each store,"
                                     + " or remove groups."));
         }

@@ -1,15 +1,22 @@
 package io.concordat.node.internal.member;
 
 import io.concordat.api.StateMachine;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
+import io.concordat.node.RocksDbStore;
 import io.concordat.node.RocksDbStores;
 import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DataFiles;
 import io.concordat.storage.DurableFiles;
 import java.io.Closeable;
+import java.io.IOError;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -20,10 +27,15 @@ public final class NodeStores implements Closeable {
     private final Path directory;
     private final boolean temporary;
     private final RocksDbStores stores;
+    private final boolean existed;
+
+    /** The stores that this run has created, by group. */
+    private final Set<String> created = ConcurrentHashMap.newKeySet();
 
     private NodeStores(Path directory, boolean temporary) {
         this.directory = directory;
         this.temporary = temporary;
+        this.existed = !Files.notExists(directory, LinkOption.NOFOLLOW_LINKS);
         this.stores = new RocksDbStores(directory);
     }
 
@@ -47,15 +59,49 @@ public final class NodeStores implements Closeable {
 
     /** As {@link MachineOnDisk#bind}, with the store that has the group's name. */
     Supplier<StateMachine> bind(String group, Supplier<StateMachine> machines) {
-        return MachineOnDisk.bind(machines, group, () -> stores.of(group));
+        return MachineOnDisk.bind(machines, group, () -> open(group));
+    }
+
+    private RocksDbStore open(String group) {
+        boolean missing = Files.notExists(directory.resolve(group));
+        if (missing && Files.isSymbolicLink(directory) && Files.notExists(directory)) {
+            throw new IOError(new IOException(directory
+                    + " is a link to a missing directory: mount the volume of the stores, or correct the link"));
+        }
+        RocksDbStore store = stores.of(group);
+        if (missing) {
+            created.add(group);
+        }
+        return store;
     }
 
     /** Call it when the node's threads have ended. */
     @Override
     public void close() throws IOException {
-        stores.close();
-        if (temporary) {
-            DurableFiles.deleteTree(directory);
+        try (stores) {
+            removeUnused();
+        } finally {
+            if (temporary) {
+                DurableFiles.deleteTree(directory);
+            }
         }
+    }
+
+    /**
+     * A start is refused if the real stores are still elsewhere, and its empty ones must not be in their way. A store
+     * with only its first checkpoint holds nothing, because each start discards the working state.
+     */
+    private void removeUnused() throws IOException {
+        for (String group : created) {
+            if (Files.exists(directory.resolve(group))
+                    && stores.of(group).checkpoints().stream().allMatch(StoreCheckpoints::isOrigin)) {
+                stores.of(group).removed();
+            }
+        }
+        if (!existed && !created.isEmpty()) {
+            // Fails unless it is empty.
+            boolean unused = directory.toFile().delete();
+        }
+        created.clear();
     }
 }
