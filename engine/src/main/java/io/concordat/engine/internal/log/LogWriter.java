@@ -633,6 +633,8 @@ public final class LogWriter {
     static final class SyncTimes {
         private final long[] micros = new long[1_000];
         private long count;
+        private long median;
+        private long countAtMedian;
 
         private LongConsumer listeners = nanos -> {};
 
@@ -647,10 +649,14 @@ public final class LogWriter {
 
         /** The median, 0 when nothing was written yet. */
         synchronized long median() {
-            int known = (int) Math.min(count, micros.length);
-            long[] sorted = Arrays.copyOf(micros, known);
-            Arrays.sort(sorted);
-            return known == 0 ? 0 : sorted[known / 2];
+            // Every gauge of every group asks, and the writer needs this lock.
+            if (countAtMedian != count) {
+                long[] sorted = Arrays.copyOf(micros, (int) Math.min(count, micros.length));
+                Arrays.sort(sorted);
+                median = sorted[sorted.length / 2];
+                countAtMedian = count;
+            }
+            return median;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.concordat.node.internal.http;
 
 import io.concordat.error.internal.Causes;
+import io.concordat.node.internal.http.SingleRequest.Answer;
 import io.concordat.runtime.internal.DescriptorBudget;
 import io.concordat.runtime.internal.DescriptorBudget.Port;
 import io.concordat.runtime.internal.OwnedThreads;
@@ -20,25 +21,40 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * A small HTTP server on one thread. The server of the JDK takes its limits from system properties, which it would
- * share with the servers of the program that hosts the node.
+ * A small HTTP server. The server of the JDK takes its limits from system properties, which it would share with the
+ * servers of the program that hosts the node.
+ *
+ * <p>One thread serves the sockets and the probes. A second one renders all other pages, because with many groups that
+ * takes seconds, and a supervisor restarts a node whose probe is late.
  */
 final class HttpListener implements AutoCloseable {
     static final int MAX_CONNECTIONS = 100;
+    private static final Set<String> PROBES = Set.of("/livez", "/readyz");
 
     private final OwnedThreads threads = new OwnedThreads();
     private final EventLoopGroup group = oneThread();
+    private final ExecutorService renderer = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_CONNECTIONS),
+            task -> threads.create("concordat-http-pages", task));
     /** The oldest first. Confined to the thread of {@link #group}. */
     private final Set<Channel> open = new LinkedHashSet<>();
 
     /** {@code pages} gets the path of a request. */
-    HttpListener(InetSocketAddress address, PortBudget budget, Function<String, SingleRequest.Answer> pages)
-            throws IOException {
+    HttpListener(InetSocketAddress address, PortBudget budget, Function<String, Answer> pages) throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(group)
                 .channel(NioServerSocketChannel.class)
@@ -47,7 +63,8 @@ final class HttpListener implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         if (admit(channel)) {
-                            channel.pipeline().addLast(new HttpServerCodec(), new SingleRequest(pages, budget.open()));
+                            SingleRequest request = new SingleRequest(path -> answer(path, pages), budget.open());
+                            channel.pipeline().addLast(new HttpServerCodec(), request);
                         } else {
                             ChannelFuture unused = channel.close();
                         }
@@ -59,6 +76,15 @@ final class HttpListener implements AutoCloseable {
             close();
             throw new IOException(
                     address.isUnresolved() ? "the name does not resolve" : Causes.plain(bound.cause()), bound.cause());
+        }
+    }
+
+    private CompletableFuture<Answer> answer(String path, Function<String, Answer> pages) {
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> pages.apply(path), PROBES.contains(path) ? Runnable::run : renderer);
+        } catch (RejectedExecutionException full) {
+            return CompletableFuture.completedFuture(Answer.text(503, "too many requests wait; try again later"));
         }
     }
 
@@ -93,6 +119,7 @@ final class HttpListener implements AutoCloseable {
     @Override
     public void close() {
         Future<?> unused = group.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+        renderer.shutdownNow();
         threads.awaitEnd(Duration.ofSeconds(5));
     }
 }

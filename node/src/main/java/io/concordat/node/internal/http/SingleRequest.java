@@ -1,5 +1,6 @@
 package io.concordat.node.internal.http;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.runtime.internal.PortBudget;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -38,19 +40,23 @@ final class SingleRequest extends SimpleChannelInboundHandler<HttpObject> {
     /** The number of connections bounds answers up to this size, so a probe is never refused. */
     private static final int SMALL_BYTES = 16 << 10;
 
-    private final Function<String, Answer> pages;
+    private final Function<String, CompletableFuture<Answer>> pages;
     private final PortBudget.Account account;
     private @Nullable Future<?> deadline;
     private @Nullable HttpRequest request;
-    private boolean answered;
+    private @Nullable CompletableFuture<Answer> awaited;
 
-    record Answer(int status, String type, String body) {
+    record Answer(int status, String type, Bytes body) {
+        Answer(int status, String type, String body) {
+            this(status, type, Bytes.wrap(body.getBytes(StandardCharsets.UTF_8)));
+        }
+
         static Answer text(int status, String line) {
             return new Answer(status, "text/plain; charset=utf-8", line + "\n");
         }
     }
 
-    SingleRequest(Function<String, Answer> pages, PortBudget.Account account) {
+    SingleRequest(Function<String, CompletableFuture<Answer>> pages, PortBudget.Account account) {
         super(HttpObject.class);
         this.pages = pages;
         this.account = account;
@@ -65,6 +71,9 @@ final class SingleRequest extends SimpleChannelInboundHandler<HttpObject> {
     public void channelInactive(ChannelHandlerContext ctx) {
         cancelDeadline();
         account.close();
+        if (awaited != null) {
+            awaited.cancel(false);
+        }
     }
 
     private void closeAfter(ChannelHandlerContext ctx, int seconds) {
@@ -85,40 +94,61 @@ final class SingleRequest extends SimpleChannelInboundHandler<HttpObject> {
     /** A body is read and dropped: closing with unread bytes would reset the connection and lose the answer. */
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) {
-        if (answered) {
+        if (awaited != null) {
             return;
         }
         if (part instanceof HttpRequest head) {
             request = head;
         }
         if (part.decoderResult().isFailure()) {
-            send(ctx, Answer.text(400, "the request is malformed or too long"));
+            sendWhenDone(ctx, refusal(400, "the request is malformed or too long"));
         } else if (part instanceof LastHttpContent && request != null) {
-            send(ctx, answer(request));
+            sendWhenDone(ctx, answer(request));
         }
     }
 
-    private Answer answer(HttpRequest asked) {
+    private CompletableFuture<Answer> answer(HttpRequest asked) {
         if (!asked.method().equals(HttpMethod.GET) && !asked.method().equals(HttpMethod.HEAD)) {
-            return Answer.text(405, "only GET");
+            return refusal(405, "only GET");
         }
         try {
             return pages.apply(String.valueOf(new URI(asked.uri()).getPath()));
         } catch (URISyntaxException e) {
-            return Answer.text(400, "the path is malformed");
+            return refusal(400, "the path is malformed");
         }
+    }
+
+    private static CompletableFuture<Answer> refusal(int status, String line) {
+        return CompletableFuture.completedFuture(Answer.text(status, line));
+    }
+
+    private void sendWhenDone(ChannelHandlerContext ctx, CompletableFuture<Answer> answer) {
+        awaited = answer;
+        // Reading on would close the connection of a client that has shut down only its output.
+        ctx.channel().config().setAutoRead(false);
+        closeAfter(ctx, ANSWER_SECONDS);
+        Future<?> unused = answer.whenCompleteAsync(
+                (done, failure) -> {
+                    if (!ctx.channel().isActive()) {
+                        return;
+                    }
+                    if (failure == null) {
+                        send(ctx, done);
+                    } else {
+                        exceptionCaught(ctx, failure);
+                    }
+                },
+                ctx.executor());
     }
 
     /** The codec leaves out the body of an answer to HEAD. */
     private void send(ChannelHandlerContext ctx, Answer answer) {
-        byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
+        byte[] body = answer.body().backingArray();
         // One page passes in any case, because an overloaded node is the one whose metrics matter.
         if (body.length > SMALL_BYTES && !account.takeIfFirstOrFitting(PortBudget.Use.PAGES, body.length)) {
             send(ctx, Answer.text(503, "too many answers wait to be read; try again later"));
             return;
         }
-        answered = true;
-        ctx.channel().config().setAutoRead(false);
         closeAfter(ctx, ANSWER_SECONDS);
         FullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()), Unpooled.wrappedBuffer(body));

@@ -27,17 +27,22 @@ class HttpListenerTest {
     private final HttpListener listener;
     private final Thread creator = Thread.currentThread();
     private final CompletableFuture<Thread> server = new CompletableFuture<>();
+    private final CompletableFuture<Void> scrapeMayEnd = new CompletableFuture<>();
     private final List<Socket> sockets = new ArrayList<>();
 
     HttpListenerTest() throws IOException {
         listener = new HttpListener(address, budget, path -> {
             server.complete(Thread.currentThread());
+            if (path.equals("/metrics")) {
+                scrapeMayEnd.join();
+            }
             return SingleRequest.Answer.text(200, path.equals("/large") ? "x".repeat(LARGE_BYTES) : path);
         });
     }
 
     @AfterEach
     void close() throws IOException {
+        scrapeMayEnd.complete(null);
         listener.close();
         for (Socket socket : sockets) {
             socket.close();
@@ -69,6 +74,28 @@ class HttpListenerTest {
     }
 
     @Test
+    void probesAreAnsweredDuringAScrape() throws IOException {
+        Socket scrape = connect();
+        scrape.getOutputStream().write("GET /metrics HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        scrape.shutdownOutput();
+        server.join();
+        assertThat(ask("GET /livez HTTP/1.1")).startsWith("HTTP/1.1 200");
+        assertThat(ask("GET /readyz HTTP/1.1")).startsWith("HTTP/1.1 200");
+
+        scrapeMayEnd.complete(null);
+        assertThat(scrape.getInputStream().readAllBytes())
+                .asString(StandardCharsets.UTF_8)
+                .endsWith("/metrics\n");
+    }
+
+    @Test
+    void aPageThatFailsEndsOnlyItsOwnConnection() throws IOException {
+        scrapeMayEnd.completeExceptionally(new IllegalStateException("a gauge is broken"));
+        assertThat(ask("GET /metrics HTTP/1.1")).isEmpty();
+        assertThat(ask("GET /status HTTP/1.1")).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
     void idleConnectionsMakeRoomForARequest() throws IOException {
         for (int i = 0; i < HttpListener.MAX_CONNECTIONS; i++) {
             connect();
@@ -89,7 +116,7 @@ class HttpListenerTest {
         assertThat(ask("GET /livez HTTP/1.1")).startsWith("HTTP/1.1 200");
 
         assertThat(unread.getInputStream().readAllBytes().length).isGreaterThan(LARGE_BYTES);
-        // The port has one thread, which has seen the end of that connection before it answers this one.
+        // One thread serves the sockets, and has seen the end of that connection before it answers this one.
         ask("GET /livez HTTP/1.1");
         assertThat(budget.used()).isZero();
     }
