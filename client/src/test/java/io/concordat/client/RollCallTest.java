@@ -98,6 +98,13 @@ class RollCallTest {
         assertThat(refusalWhileMembersReport(Condition.FAILED)).doesNotContain("overloaded");
     }
 
+    @Test
+    void aCallerOfMembersThatCatchUpIsToldSo() {
+        assertThat(refusalWhileMembersReport(Condition.BEHIND))
+                .contains("a member is catching up", "reported behind")
+                .doesNotContain("fewer commands", "limits.sessions");
+    }
+
     private static String refusalWhileMembersReport(String condition) {
         ClientFixture silent = new ClientFixture();
         silent.nodes.opens = false;

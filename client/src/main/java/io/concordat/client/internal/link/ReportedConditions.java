@@ -30,7 +30,7 @@ public final class ReportedConditions {
     private final Clock clock;
     private final SortedMap<Integer, Report> last = new TreeMap<>();
 
-    private record Report(String text, long at) {}
+    private record Report(String code, String text, long at) {}
 
     ReportedConditions(Clock clock) {
         this.clock = clock;
@@ -44,7 +44,7 @@ public final class ReportedConditions {
                 .findFirst()
                 .ifPresent(code -> last.put(
                         node,
-                        new Report(
+                        new Report(code,
                                 code + ": " + firstSentence(conditions.getOrDefault(code, "")),
                                 clock.monotonicNanos())));
     }
@@ -55,6 +55,11 @@ public final class ReportedConditions {
                 .split("\\. ", 2)[0]
                 .replace('[', '(')
                 .replace(']', ')');
+    }
+
+    /** Whether a member reports that it is catching up. */
+    public boolean anyIsBehind() {
+        return recent().values().stream().anyMatch(report -> report.code.equals(Condition.BEHIND));
     }
 
     /** How many members report a cause. */

@@ -1,5 +1,6 @@
 package io.concordat.client.internal.session;
 
+import java.util.function.Supplier;
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
@@ -123,7 +124,7 @@ final class CommandWindow {
      * @param sent how many commands are about to be sent
      * @param answerNanos how long an answer takes
      */
-    List<PendingCommand> shed(long now, int sent, long answerNanos, int perSecond) {
+    List<PendingCommand> shed(long now, int sent, long answerNanos, int perSecond, Supplier<Outcome> why) {
         List<PendingCommand> decided = new ArrayList<>();
         missedTimeout = answerNanos > 0 ? missedTimeout : 0;
         // Without a backlog, a command has only waited for the last round trip, and the next one takes no longer.
@@ -136,7 +137,7 @@ final class CommandWindow {
             if (command.sequence == null && command.deadline - now < Math.min(needed, command.timeout / 4 * 3)) {
                 all.remove();
                 release(command);
-                command.decide(OVERLOADED, decided);
+                command.decide(why.get(), decided);
                 missedTimeout = Math.max(missedTimeout, command.timeout);
             } else {
                 kept++;
@@ -147,7 +148,7 @@ final class CommandWindow {
                 && isOverloadedFor(queue.getLast())
                 && 1e9 * (queue.size() - sent) / perSecond > queue.getLast().timeout / 4.0) {
             release(queue.getLast());
-            queue.removeLast().decide(OVERLOADED, decided);
+            queue.removeLast().decide(why.get(), decided);
         }
         Collections.reverse(decided.subList(early, decided.size()));
         missedTimeout = queue.size() > sent ? missedTimeout : 0;

@@ -38,11 +38,25 @@ final class TimeoutCause {
         return new Outcome.Unknown(context.errors.explain("TIMEOUT: no answer in time" + after));
     }
 
+    /** For a request that has waited too long for other work of the group. That work need not be the caller's. */
+    Outcome.Refused overload() {
+        return context.errors.conditions.anyIsBehind() ? catchingUp("") : CommandWindow.OVERLOADED;
+    }
+
+    private Outcome.Refused catchingUp(String detail) {
+        String why = "a member is catching up, so try again when it is ready."
+                + " If it stays behind, the group is overloaded";
+        return new Outcome.Refused(ErrorCode.BUSY.name(), context.errors.explain(why + detail));
+    }
+
     /** For a request without an effect: a limit if a node has named one, else the given reason. */
     Outcome.Refused refusal(ErrorCode otherwise, String message) {
         Answer.Failure busy = lastRefusal;
         if (busy == null && overloaded.getAsBoolean()) {
-            return CommandWindow.OVERLOADED;
+            return overload();
+        }
+        if (busy != null && busy.error() == ErrorCode.BUSY && context.errors.conditions.anyIsBehind()) {
+            return catchingUp("; the last refusal was: " + busy.text());
         }
         if (busy == null) {
             return context.errors.busy()
