@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.snapshot;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +9,8 @@ import java.io.InputStream;
 final class PieceStream extends InputStream {
     private final Pieces pieces;
     private final int end;
-    private int next;
+    private final int first;
+    private final AtomicInteger taken = new AtomicInteger();
     private Bytes chunk = Bytes.EMPTY;
     private int at;
 
@@ -18,8 +20,13 @@ final class PieceStream extends InputStream {
 
     PieceStream(int first, int end, Pieces pieces) {
         this.pieces = pieces;
-        this.next = first;
+        this.first = first;
         this.end = end;
+    }
+
+    /** Any thread. */
+    int piecesRead() {
+        return taken.get();
     }
 
     @Override
@@ -34,10 +41,10 @@ final class PieceStream extends InputStream {
             return 0;
         }
         while (at == chunk.length()) {
-            if (next == end) {
+            if (first + taken.get() == end) {
                 return -1;
             }
-            chunk = pieces.read(next++);
+            chunk = pieces.read(first + taken.getAndIncrement());
             at = 0;
         }
         int count = Math.min(length, chunk.length() - at);

@@ -50,17 +50,26 @@ final class SlowTransfer {
     /** Called regularly, with the present {@link #cause}. */
     void look(long now, String cause, Supplier<String> progress) {
         causes.merge(cause, 1, Integer::sum);
-        if (now - since < pause) {
+        long millis = (now - since) / 1_000_000;
+        if (!lineIsDue(now)) {
             return;
         }
         LOG.info(
                 "{} have arrived, lately at {} KiB/s: {}",
                 progress.get(),
-                bytes * 1_000 / ((now - since) / 1_000_000) / 1_024,
+                bytes * 1_000 / millis / 1_024,
                 Collections.max(causes.entrySet(), Map.Entry.comparingByValue()).getKey());
         causes.clear();
         bytes = 0;
+    }
+
+    /** Whether the pause is over. If so, the next one begins. */
+    boolean lineIsDue(long now) {
+        if (now - since < pause) {
+            return false;
+        }
         since = now;
         pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+        return true;
     }
 }

@@ -55,7 +55,7 @@ final class StoreFetch {
         final StoreSpool spool = store.newSpool();
         final Runnable hasTurn = () -> post(this, () -> pump(this));
         final TransitClock link = new TransitClock();
-        final SlowTransfer slowness = new SlowTransfer(now());
+        SlowTransfer slowness = new SlowTransfer(now());
         /** When each unanswered request was sent, on the clock of the link like all times but {@code mayAskAt}. */
         final TreeMap<Integer, Long> asked = new TreeMap<>();
         /** Requested and not written yet. */
@@ -69,8 +69,10 @@ final class StoreFetch {
         long progressAt = began;
         long mayAskAt = began;
         boolean waiting;
-        boolean complete;
         boolean diskFailed;
+
+        /** What the store reads, once all pieces have arrived. */
+        @Nullable PieceStream importing;
 
         Attempt(int node) {
             this.node = node;
@@ -227,8 +229,7 @@ final class StoreFetch {
             present.open.add(present.next);
             ask(present, present.next++);
         }
-        if (present.written() == pieces && !present.complete) {
-            present.complete = true;
+        if (present.written() == pieces && present.importing == null) {
             hand(present);
         }
     }
@@ -250,10 +251,10 @@ final class StoreFetch {
 
     private void hand(Attempt present) {
         StoreCheckpoints checkpoints = store.checkpoints();
-        Work receive = () -> checkpoints.receive(
-                id.index(),
-                agreed,
-                present.spool.stream(agreed.bytes(), true, () -> present.over() || checkpoints.stopped()));
+        PieceStream content = present.spool.stream(agreed.bytes(), true, () -> present.over() || checkpoints.stopped());
+        present.importing = content;
+        present.slowness = new SlowTransfer(now());
+        Work receive = () -> checkpoints.receive(id.index(), agreed, content);
         work(present, store.importer(), receive, failure -> {
             if (failure != null) {
                 giveUp(present, failure);
@@ -272,7 +273,16 @@ final class StoreFetch {
         long now = present.link.observe(now(), context.inTransit().test(present.node));
         List<Integer> awaited = present.asked.isEmpty() ? List.of() : List.of(present.node);
         String cause = SlowTransfer.cause(present.link.inTransit() ? awaited : List.of(), awaited, present.waiting);
-        present.slowness.look(now(), cause, this::progress);
+        PieceStream importing = present.importing;
+        if (importing == null) {
+            present.slowness.look(now(), cause, this::progress);
+        } else if (present.slowness.lineIsDue(now())) {
+            LOG.info(
+                    "the durable store at {} has arrived, and {} of its {} MiB are imported",
+                    id.index(),
+                    importing.piecesRead(),
+                    pieces);
+        }
         present.began += present.asked.isEmpty() ? now - present.lookedAt : 0;
         present.lookedAt = now;
         double allowed = STALLED_NANOS + (patience + pieceNanos) * (present.written() + 1);

@@ -5,7 +5,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.function.BooleanSupplier;
 
@@ -49,7 +48,7 @@ record StoreSpool(SnapshotFolder folder, String prefix, String suffix) {
     }
 
     /** Fails as soon as it is {@code cancelled}. With {@code once}, a file is deleted when it has been read. */
-    InputStream stream(long bytes, boolean once, BooleanSupplier cancelled) {
+    PieceStream stream(long bytes, boolean once, BooleanSupplier cancelled) {
         return new PieceStream(0, StoreStreams.pieces(bytes), piece -> {
             if (cancelled.getAsBoolean()) {
                 throw new IOException("the content is not needed any more");
