@@ -3,7 +3,7 @@
 # Scale: 1
 #
 # Members with a heap of 256 MiB keep 2 GiB in a RocksDbStore, under Raft and PBFT. While it grows, the leader is
-# killed, then all at once, then a member for so long that it fetches the whole store under load. Each command is executed once. A new
+# killed, then all at once, then a member loses its disk and fetches the whole store under load. Each command is executed once. A new
 # member gets the store and votes. A restart takes at most 1.5 times as long as at a tenth of the size. At that tenth, a backup is
 # restored, and its member is recovered. A member without its store is refused. PARTS chooses some of "raft pbft". Needs 15 GB of disk.
 . "$(dirname "$0")/../lib/lib.sh"
@@ -112,6 +112,7 @@ grows() {
   start "$dir"/node-?
   printed "$dir/load" '^bytes ' && ready "$dir"/node-? || return 1
   stop "$dir/load" "$away"
+  rm -r "$away/data" "$away/store"
   load "$dir" $((SMALL + 4 * step)) $((SMALL + 7 * step)) || return 1
   start "$away"
   load "$dir" $((SMALL + 7 * step)) "$LARGE" && ready "$away"
@@ -146,7 +147,7 @@ a_run() {
   bytes=$(sed -n 's/^bytes //p' "$dir/load.out")
   expect "$protocol: the store has its size" test "$bytes" -ge $((LARGE << 18))
   expect "$protocol: the members have equal states" equal "$dir" "$nodes"
-  expect "$protocol: a member that was away has fetched the store" grep -q 'fetching the durable store' "$STATE/$protocol"-node-?.log
+  expect "$protocol: the member with a new disk has fetched the store" grep -q 'fetching the durable store' "$STATE/$protocol"-node-?.log
   restarts "$dir" "$nodes" || return 1
   large=$MILLIS
   expect "$protocol: a restart takes $large ms, and $small ms at a tenth" test $((2 * large)) -le $((3 * small))

@@ -135,6 +135,23 @@ public final class ChangeFeed {
         }
     }
 
+    /** Passes the kept changes to {@code to} on this thread, after a gap for all earlier ones. */
+    public void copyTo(Changes.Listener to) {
+        long dropped;
+        List<PackedChanges> batches;
+        synchronized (memory) {
+            dropped = kept.dropped();
+            batches = kept.after(dropped, kept.size());
+        }
+        to.gap(dropped);
+        for (PackedChanges batch : batches) {
+            if (batch.withoutCommand()) {
+                to.changedWithoutCommand(batch.index());
+            }
+            to.applied(batch.unpack().changes());
+        }
+    }
+
     /** Whether a client has asked for changes since this member has started. */
     public boolean servesClients() {
         return servesClients;

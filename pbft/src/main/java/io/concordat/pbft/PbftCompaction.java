@@ -1,5 +1,6 @@
 package io.concordat.pbft;
 
+import io.concordat.runtime.internal.TrimsLog;
 import io.concordat.config.Membership;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.PbftMessage.Offer;
@@ -28,6 +29,8 @@ final class PbftCompaction {
     private @Nullable CheckpointCertificate proof;
     /** The newest snapshot that is written and not proved yet. */
     private @Nullable SnapshotMark waiting;
+
+    private @Nullable LogTail trimming;
 
     PbftCompaction(PbftCore core, Checkpoints checkpoints, ProtocolStart start) {
         this.core = core;
@@ -87,6 +90,7 @@ final class PbftCompaction {
         SnapshotMark mark = waiting;
         CheckpointCertificate known = mark == null ? null : checkpoints.proofAt(mark.index());
         if (mark == null || known == null) {
+            trim(needed, appended);
             return 0;
         }
         waiting = null;
@@ -95,14 +99,34 @@ final class PbftCompaction {
             return 0;
         }
         retention.marked(mark, appended);
-        LogTail next = retention.choose(boundary, needed.getAsLong(), appended);
+        compact(retention.choose(boundary, needed.getAsLong(), appended), mark, known);
+        return mark.index();
+    }
+
+    /** See {@link TrimsLog#trimLog}. */
+    void trimSoon(LogTail earlier) {
+        trimming = earlier;
+    }
+
+    private void trim(LongSupplier neededAfter, long appended) {
+        LogTail earlier = trimming;
+        trimming = null;
+        if (earlier != null && marked != null && proof != null) {
+            long needed = neededAfter.getAsLong();
+            LogTail next = TrimsLog.beginning(retention.choose(boundary, needed, appended), earlier, needed);
+            if (next.index() > boundary.index()) {
+                compact(next, marked, proof);
+            }
+        }
+    }
+
+    private void compact(LogTail next, SnapshotMark mark, CheckpointCertificate known) {
         write(next, mark, known);
         if (next.index() > boundary.index()) {
             delete(next.index() + 1, next.index() + 1);
             boundary = next;
         }
         core.out.add(new Effect.Compact(next.index()));
-        return mark.index();
     }
 
     /** Gives up a snapshot whose proof will not come, because a later one came first. Returns whether there was one. */

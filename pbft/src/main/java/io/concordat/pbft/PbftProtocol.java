@@ -1,5 +1,7 @@
 package io.concordat.pbft;
 
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.runtime.internal.TrimsLog;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.internal.AdmittedForward;
@@ -52,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * of its replica.
  */
 public final class PbftProtocol
-        implements Protocol, SignsCheckpoints, ChargesPeers, OverlapsProposals, RequestWatcher, ResizableCache {
+        implements Protocol, SignsCheckpoints, ChargesPeers, OverlapsProposals, RequestWatcher, ResizableCache, TrimsLog {
     /** A needless copy of so many bytes does not hold up a thin link. */
     private static final int SMALL_ROUND_BYTES = 16 << 10;
 
@@ -385,6 +387,11 @@ public final class PbftProtocol
     @Override
     public void releaseCharges() {
         core.charges.release();
+    }
+
+    @Override
+    public void trimLog(LogTail earlier) {
+        compaction.trimSoon(earlier);
     }
 
     @Override

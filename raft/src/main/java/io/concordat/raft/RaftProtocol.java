@@ -1,5 +1,7 @@
 package io.concordat.raft;
 
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.runtime.internal.TrimsLog;
 import io.concordat.batch.LogEntry;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
@@ -21,7 +23,7 @@ import java.util.TreeMap;
  * Raft with pre-vote, check-quorum and ReadIndex (thesis §9.6, §6.2, §6.4). Each step takes one event, lets the current
  * role act, and returns one write and the other effects. Confined to its replica's loop.
  */
-public final class RaftProtocol implements Protocol, ResizableCache {
+public final class RaftProtocol implements Protocol, ResizableCache, TrimsLog {
     private final StepOutput out;
     private final RaftCore core;
     private final Roles roles;
@@ -54,6 +56,9 @@ public final class RaftProtocol implements Protocol, ResizableCache {
             noteTime(now, event);
             event.accept(writable);
             roles.settle();
+            if (event instanceof Event.Tick && core.snapshots.mayTrim()) {
+                core.snapshots.trim(roles.current().neededAfter());
+            }
             core.finishStep();
             lateAcknowledgements.committed(core.log.commit());
         }
@@ -155,6 +160,11 @@ public final class RaftProtocol implements Protocol, ResizableCache {
     @Override
     public void resizeCache(int bytes) {
         core.log.cache.resize(RaftConfig.forEntries(bytes), core.log.writes.durable());
+    }
+
+    @Override
+    public void trimLog(LogTail earlier) {
+        core.snapshots.trimSoon(earlier);
     }
 
     @Override

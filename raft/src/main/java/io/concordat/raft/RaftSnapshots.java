@@ -1,5 +1,6 @@
 package io.concordat.raft;
 
+import io.concordat.runtime.internal.TrimsLog;
 import io.concordat.config.Membership.Member;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogStart;
@@ -29,6 +30,7 @@ final class RaftSnapshots {
     private @Nullable SnapshotMark fetching;
     private @Nullable SnapshotMark swapping;
     private long keptAfter = Long.MAX_VALUE;
+    private @Nullable LogTail trimming;
 
     RaftSnapshots(int self, RaftLog log, RaftConfig config, StepOutput out) {
         this.self = self;
@@ -64,6 +66,31 @@ final class RaftSnapshots {
         LogTail boundary = retention.choose(log.boundary(), needed, log.appendedBytes());
         log.compact(boundary, mark);
         out.add(new Effect.Compact(boundary.index()));
+    }
+
+    /** See {@link TrimsLog#trimLog}. */
+    void trimSoon(LogTail earlier) {
+        trimming = earlier;
+    }
+
+    /** If one write appended to the log and moved its beginning, the whole log would seem to be replaced. */
+    boolean mayTrim() {
+        return trimming != null && !out.movesTail();
+    }
+
+    void trim(long neededAfter) {
+        LogTail earlier = trimming;
+        SnapshotMark mark = log.snapshot();
+        trimming = null;
+        if (earlier == null || mark == null) {
+            return;
+        }
+        long needed = Math.min(neededAfter, keptAfter);
+        LogTail to = TrimsLog.beginning(retention.choose(log.boundary(), needed, log.appendedBytes()), earlier, needed);
+        if (to.index() > log.boundary().index()) {
+            log.compact(to, mark);
+            out.add(new Effect.Compact(to.index()));
+        }
     }
 
     /**

@@ -3,6 +3,8 @@ package io.concordat.simulation;
 import static io.concordat.simulation.ScriptedChanges.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.jspecify.annotations.Nullable;
+import io.concordat.engine.ChangeFeed;
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.Condition;
@@ -68,6 +70,10 @@ final class CrowdedCluster {
     interface Hosting {
         default StateMachine machine(int node, int group, StateMachine usual) {
             return usual;
+        }
+
+        default @Nullable ChangeFeed changes(int node) {
+            return null;
         }
 
         default int revision() {
@@ -303,7 +309,7 @@ final class CrowdedCluster {
                         world.plan.protocol,
                         IntStream.range(0, groups)
                                 .mapToObj(id -> new HostedGroup(
-                                        id, Configurations.name(id), () -> hosting.machine(number, id, new Alarm(id))))
+                                        id, Configurations.name(id), () -> hosting.machine(number, id, new Alarm(id)), hosting.changes(number)))
                                 .toList(),
                         hosting.disk(number, open),
                         world.network.transport(number, process),
@@ -315,6 +321,13 @@ final class CrowdedCluster {
             } catch (IOException | StartRefused e) {
                 throw new IllegalStateException(e);
             }
+        }
+
+        void stop() {
+            CompletableFuture<Void> stopped = new CompletableFuture<>();
+            host.stop(() -> stopped.complete(null));
+            await(stopped);
+            crash();
         }
 
         void crash() {

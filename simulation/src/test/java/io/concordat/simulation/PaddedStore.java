@@ -24,6 +24,7 @@ final class PaddedStore implements DurableStore {
 
     private final long size;
     long count;
+    int executions;
     int streams;
     int received;
     int mostCopies;
@@ -45,6 +46,7 @@ final class PaddedStore implements DurableStore {
             @Override
             public Bytes apply(Command command) {
                 count++;
+                executions++;
                 return Bytes.EMPTY;
             }
 

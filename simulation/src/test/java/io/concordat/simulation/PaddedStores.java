@@ -18,6 +18,9 @@ final class PaddedStores implements CrowdedCluster.Hosting {
     /** How many pieces of a store fit on a disk. */
     int room = Integer.MAX_VALUE;
 
+    /** Without any, no log is kept for an absent member, so it has to fetch the store. */
+    long freeBytes;
+
     PaddedStores(long bytes) {
         this.bytes = bytes;
     }
@@ -42,7 +45,7 @@ final class PaddedStores implements CrowdedCluster.Hosting {
     @Override
     public Disk disk(int node, Disk usual) {
         return proxy(Disk.class, (method, args) -> {
-            Object result = method.invoke(usual, args);
+            Object result = method.getName().equals("freeBytes") ? freeBytes : method.invoke(usual, args);
             return result instanceof SnapshotFolder folder ? limited(folder) : result;
         });
     }

@@ -234,7 +234,7 @@ final class FileFolder implements SnapshotFolder {
         }
 
         /** The store is found once, because that reads the table of all mounts. */
-        private long usable() throws IOException {
+        long usable() throws IOException {
             FileStore found = store;
             if (found == null) {
                 found = Files.getFileStore(directory);

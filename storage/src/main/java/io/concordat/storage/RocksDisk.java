@@ -208,6 +208,11 @@ public final class RocksDisk implements Disk, HistoryKeeper {
     }
 
     @Override
+    public long freeBytes() throws IOException {
+        return space.usable();
+    }
+
+    @Override
     public long reserveBytes() {
         return space.reserve;
     }

@@ -34,6 +34,11 @@ public interface Disk extends AutoCloseable {
         return false;
     }
 
+    /** The free bytes of the log's volume, including the reserve. May block, as {@link #shortOfSpace} does. */
+    default long freeBytes() throws IOException {
+        return shortOfSpace() ? 0 : Long.MAX_VALUE;
+    }
+
     /** The bytes that must stay free, here and on the volume of a machine that is hosted on disk. */
     default long reserveBytes() {
         return 0;

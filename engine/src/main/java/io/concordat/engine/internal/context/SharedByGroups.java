@@ -24,6 +24,10 @@ public final class SharedByGroups {
     public final SharedSeals seals = new SharedSeals();
     public final RecentEntries recent = new RecentEntries();
     final CryptoCounters counters = new CryptoCounters();
+
+    /** The free space of the log's volume, as of the last check. */
+    public volatile long freeBytes = Long.MAX_VALUE;
+
     final Verifier cachingVerifier;
 
     private final HostRuntime runtime;

@@ -34,6 +34,7 @@ public final class LogContents {
     LogTail boundary;
 
     long lastProposedNanos;
+    long bytes;
     LogTail tail;
     /** The entry at the watched index, if the log holds it. */
     @Nullable
@@ -217,6 +218,7 @@ public final class LogContents {
         if (membership != null) {
             configurations.add(new ConfigurationAt(entry.index(), membership));
         }
+        bytes += entry.size();
         genesis = entry.index() == 1 ? entry : genesis;
         lastProposedNanos = Math.max(lastProposedNanos, entry.batch().proposedNanos());
         tail = new LogTail(entry.term(), entry.index(), entry.hash());

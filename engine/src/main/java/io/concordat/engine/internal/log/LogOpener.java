@@ -45,7 +45,7 @@ final class LogOpener {
         Recovery recovery = lost ? new Recovery.StateLoss("the log of the group is missing") : new Recovery.Intact();
 
         // How far earlier records reach is unknown.
-        RecordLog log = new RecordLog(setup, slots, Long.MAX_VALUE - 1, 0);
+        RecordLog log = new RecordLog(setup, slots, Long.MAX_VALUE - 1, 0, 0);
         return new OpenedLog(
                 log,
                 HardState.INITIAL,
@@ -87,7 +87,7 @@ final class LogOpener {
         persist(empty, contents.restart(setup.context().epoch()), new StoredHardState(owner, hardState, boots));
         // The other slot too: if one damaged slot could lose this start, peers would report a rollback.
         slots.writeSynced();
-        RecordLog log = new RecordLog(setup, slots, contents.tail.index(), hardState.term());
+        RecordLog log = new RecordLog(setup, slots, contents.tail.index(), hardState.term(), contents.bytes);
         return new OpenedLog(
                 log,
                 hardState,

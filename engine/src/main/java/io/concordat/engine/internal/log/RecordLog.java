@@ -41,13 +41,15 @@ public final class RecordLog {
     private final int group;
     private final WatermarkSlots slots;
     private final OwnIncarnations starts;
+    private final long bytesAtOpening;
     private long highest;
     private volatile long durable;
     private long lastIoSeq;
     private volatile boolean erased;
     private long promisedTerm;
 
-    RecordLog(LogSetup setup, WatermarkSlots slots, long highest, long promisedTerm) {
+    RecordLog(LogSetup setup, WatermarkSlots slots, long highest, long promisedTerm, long bytesAtOpening) {
+        this.bytesAtOpening = bytesAtOpening;
         this.setup = setup;
         this.group = setup.context().group();
         this.slots = slots;
@@ -262,6 +264,11 @@ public final class RecordLog {
     public static KeyValueStore.Change put(StoredRecord record) {
         return new KeyValueStore.Change.Put(
                 RecordFormat.key(record.group(), record.kind(), record.index()), RecordFormat.encode(record));
+    }
+
+    /** The size of the entries that this log held when it was opened. */
+    public long bytesAtOpening() {
+        return bytesAtOpening;
     }
 
     /** The latest starts of the peers that were on disk when this log was opened. */

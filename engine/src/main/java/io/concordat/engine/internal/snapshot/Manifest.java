@@ -75,7 +75,12 @@ public record Manifest(
     }
 
     public long bytes() {
-        return chunks.stream().mapToLong(Chunk::length).sum() + (store == null ? 0 : store.bytes());
+        return heapBytes() + (store == null ? 0 : store.bytes());
+    }
+
+    /** The size without the durable store. */
+    public long heapBytes() {
+        return chunks.stream().mapToLong(Chunk::length).sum();
     }
 
     public SnapshotId id() {

@@ -32,12 +32,16 @@ public final class SnapshotSchedule {
                         EpochSettings.decode(settings).revision())
                 ? 1
                 : 2;
-        this.everyBytes = settings.bytes("snapshot.every-bytes", "64MiB");
+        this.everyBytes = intervalBytes(settings);
         this.everyCommands = settings.number("snapshot.every-commands", 200_000, 1, Long.MAX_VALUE);
         this.pace = since;
         if (everyBytes < 1) {
             throw new IllegalArgumentException("snapshot.every-bytes is at least 1");
         }
+    }
+
+    public static long intervalBytes(Settings settings) {
+        return settings.bytes("snapshot.every-bytes", "64MiB");
     }
 
     /** The entry was executed and has given {@code state}; returns whether a snapshot is due at its index. */

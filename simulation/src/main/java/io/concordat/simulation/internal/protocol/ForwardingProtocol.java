@@ -1,5 +1,7 @@
 package io.concordat.simulation.internal.protocol;
 
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.runtime.internal.TrimsLog;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.internal.OverlapsProposals;
 import io.concordat.batch.internal.RequestWatcher;
@@ -20,7 +22,7 @@ import java.util.function.IntFunction;
  * replace the decorated protocol's behaviour with the interface's defaults.
  */
 public abstract class ForwardingProtocol
-        implements Protocol, SignsCheckpoints, ChargesPeers, OverlapsProposals, RequestWatcher, ResizableCache {
+        implements Protocol, SignsCheckpoints, ChargesPeers, OverlapsProposals, RequestWatcher, ResizableCache, TrimsLog {
     protected abstract Protocol delegate();
 
     @Override
@@ -148,6 +150,13 @@ public abstract class ForwardingProtocol
     public void fullBatch(Work most) {
         if (delegate() instanceof RequestWatcher watcher) {
             watcher.fullBatch(most);
+        }
+    }
+
+    @Override
+    public void trimLog(LogTail earlier) {
+        if (delegate() instanceof TrimsLog trimming) {
+            trimming.trimLog(earlier);
         }
     }
 
