@@ -1,6 +1,5 @@
 package io.concordat.pbft;
 
-import io.concordat.runtime.internal.TrimsLog;
 import io.concordat.config.Membership;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.PbftMessage.Offer;
@@ -11,6 +10,7 @@ import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark;
+import io.concordat.runtime.internal.TrimsLog;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

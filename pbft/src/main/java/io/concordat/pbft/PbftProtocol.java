@@ -1,7 +1,5 @@
 package io.concordat.pbft;
 
-import io.concordat.protocol.LogWrite.LogTail;
-import io.concordat.runtime.internal.TrimsLog;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.internal.AdmittedForward;
@@ -31,6 +29,7 @@ import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
@@ -42,6 +41,7 @@ import io.concordat.runtime.internal.ChargesPeers;
 import io.concordat.runtime.internal.PeerAccount;
 import io.concordat.runtime.internal.ResizableCache;
 import io.concordat.runtime.internal.SignsCheckpoints;
+import io.concordat.runtime.internal.TrimsLog;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -54,7 +54,13 @@ import org.jspecify.annotations.Nullable;
  * of its replica.
  */
 public final class PbftProtocol
-        implements Protocol, SignsCheckpoints, ChargesPeers, OverlapsProposals, RequestWatcher, ResizableCache, TrimsLog {
+        implements Protocol,
+                SignsCheckpoints,
+                ChargesPeers,
+                OverlapsProposals,
+                RequestWatcher,
+                ResizableCache,
+                TrimsLog {
     /** A needless copy of so many bytes does not hold up a thin link. */
     private static final int SMALL_ROUND_BYTES = 16 << 10;
 

@@ -1,12 +1,11 @@
 package io.concordat.raft;
 
-import io.concordat.protocol.LogWrite.LogTail;
-import io.concordat.runtime.internal.TrimsLog;
 import io.concordat.batch.LogEntry;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
@@ -15,6 +14,7 @@ import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotRequests;
 import io.concordat.protocol.StepOutput;
 import io.concordat.runtime.internal.ResizableCache;
+import io.concordat.runtime.internal.TrimsLog;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;

@@ -1,6 +1,5 @@
 package io.concordat.raft;
 
-import io.concordat.runtime.internal.TrimsLog;
 import io.concordat.config.Membership.Member;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogStart;
@@ -10,6 +9,7 @@ import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.protocol.StepOutput;
 import io.concordat.runtime.Invariant;
 import io.concordat.runtime.internal.LargeStates;
+import io.concordat.runtime.internal.TrimsLog;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

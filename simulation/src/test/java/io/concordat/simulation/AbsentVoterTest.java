@@ -1,16 +1,16 @@
 package io.concordat.simulation;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Tag;
-import java.util.Map;
-import java.util.List;
-import java.time.Duration;
-import io.concordat.simulation.CrowdedCluster.Member;
-import io.concordat.client.ClientSession;
-import io.concordat.bytes.Bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.bytes.Bytes;
+import io.concordat.client.ClientSession;
+import io.concordat.simulation.CrowdedCluster.Member;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A voter is away from a group with a store of 17 MiB, while the others take a snapshot after every 16 commands. */
 @Tag("slow")
@@ -137,10 +137,14 @@ class AbsentVoterTest {
     }
 
     private List<Member> others() {
-        return cluster.members.stream().filter(each -> each.number != away.number).toList();
+        return cluster.members.stream()
+                .filter(each -> each.number != away.number)
+                .toList();
     }
 
     private List<Long> firstIndexes() {
-        return others().stream().map(each -> each.host.metrics(0).getFirstIndex()).toList();
+        return others().stream()
+                .map(each -> each.host.metrics(0).getFirstIndex())
+                .toList();
     }
 }

@@ -3,8 +3,6 @@ package io.concordat.simulation;
 import static io.concordat.simulation.ScriptedChanges.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.jspecify.annotations.Nullable;
-import io.concordat.engine.ChangeFeed;
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.Condition;
@@ -20,6 +18,7 @@ import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Revisions;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
+import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.ReplicaHost;
@@ -49,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Nodes with more groups than there are election turns, in the simulator's time, network and disks. */
 final class CrowdedCluster {
@@ -309,7 +309,10 @@ final class CrowdedCluster {
                         world.plan.protocol,
                         IntStream.range(0, groups)
                                 .mapToObj(id -> new HostedGroup(
-                                        id, Configurations.name(id), () -> hosting.machine(number, id, new Alarm(id)), hosting.changes(number)))
+                                        id,
+                                        Configurations.name(id),
+                                        () -> hosting.machine(number, id, new Alarm(id)),
+                                        hosting.changes(number)))
                                 .toList(),
                         hosting.disk(number, open),
                         world.network.transport(number, process),

@@ -44,7 +44,8 @@ public final class ReportedConditions {
                 .findFirst()
                 .ifPresent(code -> last.put(
                         node,
-                        new Report(code,
+                        new Report(
+                                code,
                                 code + ": " + firstSentence(conditions.getOrDefault(code, "")),
                                 clock.monotonicNanos())));
     }

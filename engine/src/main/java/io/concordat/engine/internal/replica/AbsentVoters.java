@@ -1,23 +1,23 @@
 package io.concordat.engine.internal.replica;
 
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.List;
-import org.slf4j.Logger;
+import io.concordat.batch.LogEntry;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.apply.Applier;
+import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.SnapshotSchedule;
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.Protocol;
+import io.concordat.protocol.SnapshotMark;
+import io.concordat.runtime.internal.LargeStates;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.TrimsLog;
-import io.concordat.runtime.internal.LargeStates;
-import io.concordat.protocol.SnapshotMark;
-import io.concordat.protocol.Protocol;
-import io.concordat.engine.internal.snapshot.SnapshotSchedule;
-import io.concordat.engine.internal.snapshot.Manifest;
-import io.concordat.engine.internal.context.ReplicaStart;
-import io.concordat.engine.internal.context.ReplicaContext;
-import io.concordat.engine.internal.context.GroupParts;
-import io.concordat.engine.internal.apply.Applier;
-import io.concordat.engine.disk.StorageException;
-import io.concordat.batch.LogEntry;
-import io.concordat.protocol.LogWrite.LogTail;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
 
 /**
  * Keeps the log for voters that are away, while executing it is cheaper than fetching a large store. Every voter does
@@ -88,14 +88,21 @@ final class AbsentVoters {
         SnapshotMark newest = ReplicaStart.protocolSnapshot(start.log(), start.restored());
         long index = context.store().manifests().stream()
                 .mapToLong(Manifest::index)
-                .filter(each -> newest != null && each < newest.index() && each >= start.log().firstIndex())
+                .filter(each -> newest != null
+                        && each < newest.index()
+                        && each >= start.log().firstIndex())
                 .max()
                 .orElse(0);
         try {
             List<LogEntry> found = start.log().log().read(index, index, 1);
-            return found.isEmpty() ? LogTail.EMPTY : new LogTail(found.get(0).term(), index, found.get(0).hash());
+            return found.isEmpty()
+                    ? LogTail.EMPTY
+                    : new LogTail(found.get(0).term(), index, found.get(0).hash());
         } catch (StorageException e) {
-            LOG.warn("group {}: its log cannot be read: {}. Check the disk.", context.group().name(), e.getMessage());
+            LOG.warn(
+                    "group {}: its log cannot be read: {}. Check the disk.",
+                    context.group().name(),
+                    e.getMessage());
             return LogTail.EMPTY;
         }
     }
@@ -140,7 +147,9 @@ final class AbsentVoters {
         }
         keptAfter = needed;
         // Until the next snapshot, because the protocol may need the entries a little longer. So may a repair.
-        if (releasedAt == snapshots.snapshotIndex() && !parts.standing.needsRepair() && protocol instanceof TrimsLog log) {
+        if (releasedAt == snapshots.snapshotIndex()
+                && !parts.standing.needsRepair()
+                && protocol instanceof TrimsLog log) {
             log.trimLog(earlier);
         }
     }
@@ -171,7 +180,8 @@ final class AbsentVoters {
      * leaves free, because deleted entries give their space back only later.
      */
     private long room() {
-        long free = Math.min(parts.node.shared().freeBytes, parts.storeSpace.spareBytes().orElse(Long.MAX_VALUE));
+        long free = Math.min(
+                parts.node.shared().freeBytes, parts.storeSpace.spareBytes().orElse(Long.MAX_VALUE));
         return free - 2 * parts.node.setup().disk().reserveBytes() - usualBytes;
     }
 }

@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.snapshot;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Neighbouring pieces of a snapshot, read one by one: all of them need not fit the heap beside what is built. */
 final class PieceStream extends InputStream {

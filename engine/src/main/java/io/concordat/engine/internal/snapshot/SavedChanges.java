@@ -1,21 +1,21 @@
 package io.concordat.engine.internal.snapshot;
 
-import org.slf4j.Logger;
-import java.util.function.LongConsumer;
-import java.util.function.Consumer;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import io.concordat.runtime.internal.Logs;
-import io.concordat.feed.internal.FeedBatch;
-import io.concordat.engine.internal.log.RecordFormat;
-import io.concordat.engine.disk.SnapshotFolder;
-import io.concordat.engine.ChangeFeed;
-import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Bytes;
-import io.concordat.bytes.ByteWriter;
-import io.concordat.bytes.ByteReader;
-import io.concordat.api.Changes.Change;
 import io.concordat.api.Changes;
+import io.concordat.api.Changes.Change;
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.disk.SnapshotFolder;
+import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.feed.internal.FeedBatch;
+import io.concordat.runtime.internal.Logs;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
 
 /**
  * The changes that a member kept for listeners at its orderly stop. A start from the saved state executes nothing
@@ -122,7 +122,8 @@ public final class SavedChanges {
     }
 
     private static Change change(ByteReader in) throws MalformedException {
-        return new Change(in.sized(in.remaining()).compact(), in.sized(in.remaining()).compact());
+        return new Change(
+                in.sized(in.remaining()).compact(), in.sized(in.remaining()).compact());
     }
 
     private final class Writing implements Changes.Listener {
@@ -166,7 +167,8 @@ public final class SavedChanges {
 
         void endFile(boolean more) {
             Bytes content = out.flag(false).u64(before).flag(more).toBytes();
-            Bytes checksum = new ByteWriter(Integer.BYTES).u32(RecordFormat.crc(content)).toBytes();
+            Bytes checksum =
+                    new ByteWriter(Integer.BYTES).u32(RecordFormat.crc(content)).toBytes();
             out = newFile();
             try {
                 folder.write(file(number), Bytes.concat(content, checksum));

@@ -72,7 +72,8 @@ final class StoreFetch {
         boolean diskFailed;
 
         /** What the store reads, once all pieces have arrived. */
-        @Nullable PieceStream importing;
+        @Nullable
+        PieceStream importing;
 
         Attempt(int node) {
             this.node = node;

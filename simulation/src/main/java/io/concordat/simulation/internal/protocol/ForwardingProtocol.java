@@ -1,18 +1,18 @@
 package io.concordat.simulation.internal.protocol;
 
-import io.concordat.protocol.LogWrite.LogTail;
-import io.concordat.runtime.internal.TrimsLog;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.internal.OverlapsProposals;
 import io.concordat.batch.internal.RequestWatcher;
 import io.concordat.batch.internal.Work;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.runtime.internal.ChargesPeers;
 import io.concordat.runtime.internal.PeerAccount;
 import io.concordat.runtime.internal.ResizableCache;
 import io.concordat.runtime.internal.SignsCheckpoints;
+import io.concordat.runtime.internal.TrimsLog;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -22,7 +22,13 @@ import java.util.function.IntFunction;
  * replace the decorated protocol's behaviour with the interface's defaults.
  */
 public abstract class ForwardingProtocol
-        implements Protocol, SignsCheckpoints, ChargesPeers, OverlapsProposals, RequestWatcher, ResizableCache, TrimsLog {
+        implements Protocol,
+                SignsCheckpoints,
+                ChargesPeers,
+                OverlapsProposals,
+                RequestWatcher,
+                ResizableCache,
+                TrimsLog {
     protected abstract Protocol delegate();
 
     @Override
