@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.apply;
 
+import io.concordat.engine.internal.snapshot.DamagedStateException;
 import io.concordat.batch.LogEntry;
 import io.concordat.config.Membership;
 import io.concordat.engine.ChangeFeed;
@@ -99,6 +100,9 @@ final class DueSnapshots {
 
     /** The protocol does not hear of the base: its log begins there anyway. In the pool. */
     private void written(Event outcome) {
+if (writer.foundDamage()) {
+LOG.error("group {}: {}", group, DamagedStateException.MESSAGE);
+}
         if (outcome instanceof Event.SnapshotReady ready && ready.mark().index() == epochBoundary) {
             base = null;
         } else if (base != null) {
@@ -120,7 +124,7 @@ final class DueSnapshots {
 
     private void writeBase() {
         EndedState state = base;
-        if (state != null && standing.allows(Use.SNAPSHOT)) {
+        if (state != null && standing.allows(Use.SNAPSHOT) && !writer.foundDamage()) {
             ownStructure = state.frozen().own() != null;
             writer.take(state.frozen().guardedBy(views.calls()), state.metadata());
         }
@@ -166,7 +170,9 @@ final class DueSnapshots {
         }
         if (!standing.allows(Use.SNAPSHOT)) {
             postpone(due, requested);
-        } else if (requested && !ready(true)) {
+        } else if (requested && writer.foundDamage()) {
+refuse(DamagedStateException.MESSAGE);
+} else if (requested && !ready(true)) {
             refuse("the previous snapshot is still being written, or no snapshot can be written at present");
         } else if (requested || (due && used && ready(urgent))) {
             take(machine);
@@ -217,6 +223,8 @@ final class DueSnapshots {
             refuse(UNUSED);
         } else if (writer.hasStopped()) {
             refuse("the node is stopping");
+} else if (writer.foundDamage()) {
+refuse(DamagedStateException.MESSAGE);
         } else if (standing.replay() == Replay.REWRITTEN) {
             refuse(REWRITTEN);
         } else if (standing.replay() == Replay.RUNNING) {
@@ -301,7 +309,10 @@ final class DueSnapshots {
         if (machine.end() != null) {
             return CHANGING;
         }
-        if (base != null) {
+        if (writer.foundDamage()) {
+return DamagedStateException.MESSAGE;
+}
+if (base != null) {
             return NO_BASE;
         }
         Manifest saved = store.saved();
