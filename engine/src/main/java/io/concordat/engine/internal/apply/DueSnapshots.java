@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.apply;
 
-import io.concordat.engine.internal.snapshot.DamagedStateException;
 import io.concordat.batch.LogEntry;
 import io.concordat.config.Membership;
 import io.concordat.engine.ChangeFeed;
@@ -14,6 +13,7 @@ import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineFailure;
+import io.concordat.engine.internal.snapshot.DamagedStateException;
 import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
@@ -100,9 +100,9 @@ final class DueSnapshots {
 
     /** The protocol does not hear of the base: its log begins there anyway. In the pool. */
     private void written(Event outcome) {
-if (writer.foundDamage()) {
-LOG.error("group {}: {}", group, DamagedStateException.MESSAGE);
-}
+        if (writer.foundDamage()) {
+            LOG.error("group {}: {}", group, DamagedStateException.MESSAGE);
+        }
         if (outcome instanceof Event.SnapshotReady ready && ready.mark().index() == epochBoundary) {
             base = null;
         } else if (base != null) {
@@ -171,8 +171,8 @@ LOG.error("group {}: {}", group, DamagedStateException.MESSAGE);
         if (!standing.allows(Use.SNAPSHOT)) {
             postpone(due, requested);
         } else if (requested && writer.foundDamage()) {
-refuse(DamagedStateException.MESSAGE);
-} else if (requested && !ready(true)) {
+            refuse(DamagedStateException.MESSAGE);
+        } else if (requested && !ready(true)) {
             refuse("the previous snapshot is still being written, or no snapshot can be written at present");
         } else if (requested || (due && used && ready(urgent))) {
             take(machine);
@@ -223,8 +223,8 @@ refuse(DamagedStateException.MESSAGE);
             refuse(UNUSED);
         } else if (writer.hasStopped()) {
             refuse("the node is stopping");
-} else if (writer.foundDamage()) {
-refuse(DamagedStateException.MESSAGE);
+        } else if (writer.foundDamage()) {
+            refuse(DamagedStateException.MESSAGE);
         } else if (standing.replay() == Replay.REWRITTEN) {
             refuse(REWRITTEN);
         } else if (standing.replay() == Replay.RUNNING) {
@@ -310,9 +310,9 @@ refuse(DamagedStateException.MESSAGE);
             return CHANGING;
         }
         if (writer.foundDamage()) {
-return DamagedStateException.MESSAGE;
-}
-if (base != null) {
+            return DamagedStateException.MESSAGE;
+        }
+        if (base != null) {
             return NO_BASE;
         }
         Manifest saved = store.saved();
