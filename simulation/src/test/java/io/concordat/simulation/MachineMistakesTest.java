@@ -10,17 +10,21 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
+import io.concordat.api.StateTimers;
 import io.concordat.api.TypedStateMachine;
+import io.concordat.engine.internal.diagnosis.EarlierCommands;
 import io.concordat.raft.RaftFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -147,23 +151,118 @@ class MachineMistakesTest {
 
     @Test
     @ResourceLock(Resources.SYSTEM_ERR)
-    void theFirstQueryThatThrowsIsPrintedAndTheSeedsPass() {
+    void theFirstQueryThatThrowsIsPrintedAndFailsTheSeedOnlyOnRequest() {
         Supplier<StateMachine> machine = () -> new Seat((method, notes) -> {
             if (method.equals("query") && notes.get("until") != null) {
                 throw new IllegalStateException("the holder is secret");
             }
         });
+        Simulation simulation = simulation(machine, (command, reply) -> {});
+        assertThat(warningsOf(simulation.seeds(1, 2)))
+                .containsOnlyOnce("the holder is secret")
+                .contains("seed 1", "who has A1", "MachineMistakesTest.java", "failIfQueryThrows(true)");
+        assertThat(simulation.failIfQueryThrows(true).run(1).violations().get(0).message())
+                .startsWith("query()")
+                .contains("who has A1", "the holder is secret", "hold A1 ->");
+    }
+
+    private static String warningsOf(Simulation passing) {
         PrintStream original = System.err;
-        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        ByteArrayOutputStream printed = new ByteArrayOutputStream() {
+            private final Thread test = Thread.currentThread();
+
+            /** Other tests run at the same time. */
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                if (Thread.currentThread().equals(test)) {
+                    super.write(bytes, offset, length);
+                }
+            }
+        };
         System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
         try {
-            simulation(machine, (command, reply) -> {}).seeds(1, 2).run().orThrow();
+            passing.run().orThrow();
         } finally {
             System.setErr(original);
         }
-        assertThat(printed.toString(StandardCharsets.UTF_8))
-                .containsOnlyOnce("the holder is secret")
-                .contains("seed 1", "who has A1", "MachineMistakesTest.java");
+        return printed.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Sets two kinds of timers. Version 2 forgets to ask one of them. */
+    @SuppressWarnings("NullAway.Init")
+    private static final class Reminders extends TypedStateMachine<String, String> {
+        private final String version;
+        private KeyedState state;
+
+        Reminders(String version) {
+            super(CODEC);
+            this.version = version;
+        }
+
+        @Override
+        public String version() {
+            return version;
+        }
+
+        @Override
+        public void open(KeyedState opened) {
+            state = opened;
+        }
+
+        @Override
+        protected String execute(String command, Command context) {
+            new StateTimers(state, "mails").set(command, Long.MAX_VALUE);
+            new StateTimers(state, "lapses").set(command, Long.MAX_VALUE);
+            return "";
+        }
+
+        @Override
+        protected String answer(String query, Query context) {
+            return "";
+        }
+
+        @Override
+        public long nextDeadline() {
+            long mail = new StateTimers(state, "mails").nextDeadline();
+            return version.equals("2") ? mail : Math.min(mail, new StateTimers(state, "lapses").nextDeadline());
+        }
+    }
+
+    @Test
+    @ResourceLock(Resources.SYSTEM_ERR)
+    void timersThatNothingAsksForAreNamedOnce() {
+        Simulation right = simulation(() -> new Reminders("1"), (command, reply) -> {})
+                .time(Duration.ofSeconds(5))
+                .seeds(1, 1);
+        assertThat(warningsOf(right.faults("all").failIfQueryThrows(true))).isEmpty();
+        assertThat(warningsOf(right.upgradeTo(Simulation.onDisk(() -> new Reminders("2")))))
+                .hasLineCount(1)
+                .contains("The timers 'lapses' are set", "nextDeadline()");
+    }
+
+    @Test
+    void reportsShowTheTimersAmongTheCommands() {
+        String timerAfterCommand = "hold A1 -> .*\n  expire\\(\\) at cluster time \\d+$";
+        AtomicLong grants = new AtomicLong();
+        Simulation unawareOfTimers = simulation(() -> new Seat((method, notes) -> {}), (command, reply) -> assertThat(
+                        grants.addAndGet(reply.endsWith("false") ? 1 : 0))
+                .isOne());
+        assertThat(unawareOfTimers.run(1).violations().get(0).message()).containsPattern(timerAfterCommand);
+
+        assertThat(report("apply", notes -> {
+                    if (notes.get("until") == null) {
+                        notes.put("grant", notes.get("grant") == null ? "first" : "n" + grants.incrementAndGet());
+                    }
+                }))
+                .startsWith("The states first differ")
+                .containsPattern(timerAfterCommand);
+    }
+
+    @Test
+    void manyTimersInARowTakeOneLine() {
+        List<Integer> calls = IntStream.range(0, 100).boxed().toList();
+        assertThat(EarlierCommands.list(calls, call -> call > 1 && call < 99, call -> "call " + call))
+                .endsWith("call 0\n  call 1\n  call 98, the last of 97 calls\n  call 99");
     }
 
     @Test

@@ -131,6 +131,13 @@ final class MovingState implements KeyedState, PlacedState, WatchedState, Readab
     }
 
     @Override
+    public void timersUsed(String name, TimerUse use) {
+        if (heap instanceof WatchedState watched) {
+            watched.timersUsed(name, use);
+        }
+    }
+
+    @Override
     public void misused(String mistake) {
         if (heap instanceof WatchedState watched) {
             watched.misused(mistake);

@@ -40,6 +40,13 @@ final class RecordingState implements KeyedState, PlacedState, ReadableState, Wa
     }
 
     @Override
+    public void timersUsed(String name, TimerUse use) {
+        if (state instanceof WatchedState watched) {
+            watched.timersUsed(name, use);
+        }
+    }
+
+    @Override
     public void misused(String mistake) {
         if (state instanceof WatchedState watched) {
             watched.misused(mistake);

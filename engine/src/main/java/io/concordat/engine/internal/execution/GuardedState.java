@@ -25,6 +25,11 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
     }
 
     @Override
+    public void timersUsed(String name, TimerUse use) {
+        calls.ignoredTimers.used(name, use);
+    }
+
+    @Override
     public void misused(String mistake) {
         calls.refuseOrWarn(mistake);
     }
