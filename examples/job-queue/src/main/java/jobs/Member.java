@@ -13,6 +13,10 @@ public final class Member {
                 .start()) {
             Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // for SIGTERM
             System.out.println("member " + node.id() + " has started");
+            while (!node.ready()) {
+                Thread.sleep(100);
+            }
+            System.out.println("member " + node.id() + " is ready");
             Thread.currentThread().join(); // until the process is ended
         }
     }

@@ -129,11 +129,14 @@ final class TutorialShell implements AutoCloseable {
                 throw e;
             }
         });
+        boolean othersRun =
+                Stream.of("$one", "$two", "$three").filter(running::containsKey).count() == 2;
+        String awaited = othersRun ? arguments[0].replaceFirst(".*node-", "member ") + " is ready" : " has started";
         Thread thread = new Thread(untilKilled, program.getName());
         thread.start();
         StarterTest.await(() -> untilKilled.isDone()
                 || !program.getSimpleName().equals("Member")
-                || output.getOut().indexOf(" has started", before) >= 0);
+                || output.getOut().indexOf(awaited, before) >= 0);
         return () -> {
             // An interrupt would close the channel of a file that the program is still reading.
             StarterTest.await(() -> untilKilled.isDone() || thread.getState() == Thread.State.WAITING);
