@@ -8,6 +8,7 @@ import example.SeatHolds.Hold;
 import example.SeatHolds.Release;
 import example.SeatHolds.Request;
 import example.SeatHolds.Until;
+import io.concordat.Concordat;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
@@ -144,8 +145,8 @@ class SimulatedUpgradeTest {
             versionsSeen.clear();
             Simulation simulation = protocol.workload(workload(version("1")))
                     .upgradeTo(version("2"))
-                    .upgradeTo(Simulation.onDisk(version("2")))
-                    .upgradeTo(Simulation.onDisk(version("3")))
+                    .upgradeTo(Concordat.onDisk(version("2")))
+                    .upgradeTo(Concordat.onDisk(version("3")))
                     .faults("all");
             // Faults can hold an upgrade back until they end, so seeds run until one has moved to disk among them.
             boolean moved = false;
@@ -162,7 +163,7 @@ class SimulatedUpgradeTest {
     @Test
     void aMachineCanBeginOnDisk() {
         SimulationReport report = calm(Simulation.onDisk(version("1")))
-                .upgradeTo(Simulation.onDisk(version("2")))
+                .upgradeTo(Concordat.onDisk(version("2")))
                 .run();
         report.orThrow();
         assertThat(report.faults().handovers()).containsEntry("upgrades-under-faults", 1L);

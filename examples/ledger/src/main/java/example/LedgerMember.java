@@ -15,7 +15,7 @@ public final class LedgerMember {
     /** {@code args[0]}: a directory {@code node-I} that {@code concordat init DIR --group ledger} has written. */
     public static void main(String[] args) throws Exception {
         try (Node node = Concordat.node(Path.of(args[0]))
-                .host("ledger", Ledger::new)
+                .host("ledger", Concordat.onDisk(Ledger::new)) // or Ledger::new, to stay in the heap
                 .set("client.timeout", "30s") // commands wait until a quorum runs
                 .start()) {
             Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // for SIGTERM

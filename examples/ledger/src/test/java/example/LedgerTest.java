@@ -2,6 +2,7 @@ package example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.concordat.Concordat;
 import io.concordat.api.TypedGroup;
 import io.concordat.node.TestCluster;
 import io.concordat.raft.RaftFactory;
@@ -14,8 +15,9 @@ import org.junit.jupiter.api.Test;
 class LedgerTest {
     @Test
     void aBalanceSurvivesTheLeader() throws Exception {
-        try (TestCluster cluster =
-                TestCluster.raft(3).host("ledger", Ledger::new).start()) {
+        try (TestCluster cluster = TestCluster.raft(3)
+                .host("ledger", Concordat.onDisk(Ledger::new))
+                .start()) {
             cluster.group("ledger", Ledger.CODEC)
                     .call(new Ledger.Add("alice", 5))
                     .get();
@@ -28,7 +30,7 @@ class LedgerTest {
     @Test
     void everyReplyIsRightUnderSimulatedFaults() {
         Workload workload = Workload.typed(
-                Ledger::new,
+                Concordat.onDisk(Ledger::new),
                 Ledger.CODEC,
                 random -> new Ledger.Add("account " + random.below(3), random.below(100)),
                 random -> new Ledger.Balance("account " + random.below(3)),

@@ -14,6 +14,9 @@ import java.util.function.Supplier;
 /**
  * The stores of one member's groups, each in a subdirectory with the name of its group. A store is opened on demand,
  * and deleted when its group is removed. Close this after the node. Thread-safe.
+ *
+ * <p>Most programs use {@link io.concordat.Concordat#onDisk} instead, which keeps the stores in the node's directory.
+ * A member needs its stores to start, so this directory must be on a persistent volume too.
  */
 public final class RocksDbStores implements Closeable {
     private final Path directory;
@@ -41,12 +44,8 @@ public final class RocksDbStores implements Closeable {
     }
 
     /**
-     * The same machines, with all their keyed state in the store of {@code group}. The argument of their {@code open}
-     * then has the costs and limits of {@link io.concordat.api.KeyedStore#state}, except that {@code open} may write 16
-     * MiB. Needs engine revision 9. Opens no store.
-     *
-     * <p>Their version ends in {@code +disk}. To move a deployed machine, host them after it, and upgrade. The entries
-     * then move while the group serves, until the metric {@code disk.unmoved} is 0. There is no way back to the heap.
+     * As {@link io.concordat.Concordat#onDisk}, in the store of {@code group}, which no other group may name. Opens no
+     * store.
      *
      * @param machines must make a new machine each time, with neither {@code durableStore} nor {@code freeze}
      */

@@ -1,5 +1,6 @@
 package io.concordat.simulation;
 
+import io.concordat.Concordat;
 import io.concordat.api.StateMachine;
 import io.concordat.config.Settings;
 import io.concordat.config.internal.AgreedLimits;
@@ -12,7 +13,6 @@ import io.concordat.simulation.internal.byzantine.HostileDialer;
 import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
 import io.concordat.simulation.internal.cpu.CpuFault;
 import io.concordat.simulation.internal.faults.HandoverCrashes;
-import io.concordat.simulation.internal.machines.OnSimulatedDisk;
 import io.concordat.simulation.internal.plan.ChangeKind;
 import io.concordat.simulation.internal.plan.FaultSelection;
 import io.concordat.simulation.internal.plan.GreyFault;
@@ -126,11 +126,11 @@ public final class Simulation {
     }
 
     /**
-     * As {@code RocksDbStores.onDisk}, for the machine of a {@link Workload} or for {@link #upgradeTo}. Each member
-     * gets a simulated store, whose writes can fail.
+     * The same as {@link Concordat#onDisk}, which works for the machine of a {@link Workload} and for {@link
+     * #upgradeTo}. Each member gets a simulated store, whose writes can fail.
      */
     public static Supplier<StateMachine> onDisk(Supplier<? extends StateMachine> machines) {
-        return new OnSimulatedDisk(Objects.requireNonNull(machines, "machines"));
+        return Concordat.onDisk(Objects.requireNonNull(machines, "machines"));
     }
 
     /** Whether a query that throws fails its seed, as a command does. By default, the first one is only printed. */

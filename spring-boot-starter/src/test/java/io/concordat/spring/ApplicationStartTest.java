@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.concordat.Concordat;
 import io.concordat.api.Command;
-import io.concordat.api.KeyRange;
 import io.concordat.api.Node;
 import io.concordat.api.TypedGroup;
 import io.concordat.change.Configuration;
-import io.concordat.node.RocksDbStores;
 import io.concordat.remote.ConcordatClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
@@ -66,11 +64,7 @@ class ApplicationStartTest {
 
     @Test
     void aProxiedMachineMovesToDiskAndContinuesThereAfterARestart(@TempDir Path home) {
-        String[] single = {
-            "--concordat.member.mode=single",
-            "--concordat.member.directory=" + home.resolve("node"),
-            "--stores=" + home.resolve("stores")
-        };
+        String[] single = {"--concordat.member.mode=single", "--concordat.member.directory=" + home.resolve("node")};
         try (var context = start(InHeap.class, single)) {
             assertThat(Sum.add(context.getBean(Node.class), "sum", 1)).isEqualTo(1);
         }
@@ -87,11 +81,7 @@ class ApplicationStartTest {
                 check.accept(node.configuration());
                 assertThat(upgraded).succeedsWithin(Duration.ofMinutes(1));
                 assertThat(Sum.add(node, "sum", 1)).isEqualTo(expected);
-                assertThat(context.getBean(RocksDbStores.class)
-                                .of("sum")
-                                .state()
-                                .count(KeyRange.all()))
-                        .isEqualTo(1);
+                assertThat(home.resolve("node/data/stores/sum/checkpoints")).isNotEmptyDirectory();
                 assertThatThrownBy(() -> node.group("source")).hasMessageContaining("no group");
             }
         }
@@ -225,19 +215,14 @@ class ApplicationStartTest {
     @Import(InHeap.class)
     static final class OnDisk {
         @Bean
-        RocksDbStores stores(@Value("${stores}") String directory) {
-            return new RocksDbStores(Path.of(directory));
-        }
-
-        @Bean
         @Scope("prototype")
         Sum source() {
             return new Machines().advised();
         }
 
         @Bean
-        HostedMachine onDisk(RocksDbStores stores, ObjectProvider<Sum> sums) {
-            return new HostedMachine("sum", stores.onDisk("sum", sums::getObject));
+        HostedMachine onDisk(ObjectProvider<Sum> sums) {
+            return new HostedMachine("sum", Concordat.onDisk(sums::getObject));
         }
     }
 

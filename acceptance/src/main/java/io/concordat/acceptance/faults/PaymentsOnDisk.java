@@ -5,7 +5,6 @@ import example.Payments.Request;
 import io.concordat.Concordat;
 import io.concordat.api.Node;
 import io.concordat.api.OutboxRelay;
-import io.concordat.node.RocksDbStores;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.records.RecordCodec;
 import java.nio.file.Path;
@@ -25,10 +24,9 @@ public final class PaymentsOnDisk {
 
     /** Takes the node's directory, the receiver's port, a prefix for new ids, and the number of old transfers. */
     public static void main(String[] args) throws Exception {
-        RocksDbStores stores = new RocksDbStores(Path.of(args[0] + "-stores"));
         Node node = Concordat.node(Path.of(args[0]))
                 .host("payments", Payments::new)
-                .host("payments", stores.onDisk("payments", Payments::new))
+                .host("payments", Concordat.onDisk(Payments::new))
                 .start();
         int port = Integer.parseInt(args[1]);
         int old = Integer.parseInt(args[3]);

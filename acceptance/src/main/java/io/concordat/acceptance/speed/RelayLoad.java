@@ -3,7 +3,6 @@ package io.concordat.acceptance.speed;
 import example.Payments;
 import io.concordat.Concordat;
 import io.concordat.api.Node;
-import io.concordat.node.RocksDbStores;
 import io.concordat.node.internal.member.HostedNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,13 +46,10 @@ public final class RelayLoad {
     public static void main(String[] args) throws Exception {
         RelayLoad load = new RelayLoad(args[1].equals("failing"));
         List<Node> nodes = new ArrayList<>();
-        List<RocksDbStores> stores = new ArrayList<>();
         try {
             for (int member = 1; member <= 3; member++) {
-                RocksDbStores own = new RocksDbStores(Path.of(args[0], "stores-" + member));
-                stores.add(own);
                 Node node = Concordat.node(Path.of(args[0], "node-" + member))
-                        .host(GROUP, own.onDisk(GROUP, Payments::new))
+                        .host(GROUP, Concordat.onDisk(Payments::new))
                         .start();
                 nodes.add(node);
                 Payments.RELAY.start(node, GROUP, load.failing ? 1 : 500, load::receive);
@@ -67,9 +63,6 @@ public final class RelayLoad {
             load.run(leader, load.failing ? 1_024 : Integer.parseInt(args[1]), Integer.parseInt(args[2]));
         } finally {
             nodes.forEach(Node::close);
-            for (RocksDbStores own : stores) {
-                own.close();
-            }
         }
     }
 

@@ -1,9 +1,9 @@
 package io.concordat.jepsen.internal;
 
+import io.concordat.Concordat;
 import io.concordat.api.StateMachine;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.node.NodeMain;
-import io.concordat.node.RocksDbStores;
 import io.concordat.node.internal.local.TranscriptFile;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -24,9 +24,6 @@ import java.util.function.UnaryOperator;
  */
 public record TestedMachine(Class<? extends StateMachine> type, boolean onDisk) {
     public static final String GROUP = "machine";
-
-    /** In a node's directory, outside its data. */
-    public static final String STORES = "stores";
 
     private static final String TYPE = "concordat.jepsen.machine";
     private static final String ON_DISK = "concordat.jepsen.on-disk";
@@ -50,15 +47,13 @@ public record TestedMachine(Class<? extends StateMachine> type, boolean onDisk) 
         return System.getProperty(TYPE) != null;
     }
 
-    /** What {@link #prepare} has passed to this process, by group. A store stays open until the process ends. */
+    /** What {@link #prepare} has passed to this process, by group. */
     public static SortedMap<String, Supplier<StateMachine>> ofThisProcess(Path home) {
         SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
         if (isHostedHere()) {
             TestedMachine machine = new TestedMachine(load(System.getProperty(TYPE)), Boolean.getBoolean(ON_DISK));
-            Supplier<StateMachine> hosted = machine.onDisk
-                    ? new RocksDbStores(home.resolve(STORES)).onDisk(GROUP, machine::create)
-                    : machine::create;
-            machines.put(GROUP, TranscriptFile.recording(home, hosted));
+            Supplier<StateMachine> recorded = TranscriptFile.recording(home, machine::create);
+            machines.put(GROUP, machine.onDisk ? Concordat.onDisk(recorded) : recorded);
         }
         return machines;
     }

@@ -108,7 +108,7 @@ final class ByzantineFault {
         try {
             context.processes().kill(node);
             context.tools().setByzantine(node, "");
-            context.replaceDisk(node);
+            context.processes().replaceDisk(node);
             context.start(List.of(node));
         } finally {
             context.release(List.of(node));

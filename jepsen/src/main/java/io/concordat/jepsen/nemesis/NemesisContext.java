@@ -4,13 +4,9 @@ import io.concordat.config.internal.FaultModel;
 import io.concordat.jepsen.cluster.LinkConditions;
 import io.concordat.jepsen.cluster.Network;
 import io.concordat.jepsen.cluster.TestedCluster;
-import io.concordat.jepsen.internal.TestedMachine;
 import io.concordat.node.NodeProcesses;
-import io.concordat.storage.DurableFiles;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -255,15 +251,6 @@ public final class NemesisContext {
     /** Must be called before the disk of a node is damaged. */
     void damages(int node) throws InterruptedException {
         damaged.add(node, cluster.status());
-    }
-
-    /** Gives a node that does not run an empty disk, for its log and for its stores. */
-    void replaceDisk(int node) throws IOException {
-        processes().replaceDisk(node);
-        Path stores = processes().home(node).resolve(TestedMachine.STORES);
-        if (Files.exists(stores)) {
-            DurableFiles.deleteTree(stores);
-        }
     }
 
     /** Whether every node with a damaged disk has recovered. */

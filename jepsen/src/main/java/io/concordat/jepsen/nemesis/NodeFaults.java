@@ -7,6 +7,7 @@ import io.concordat.jepsen.nemesis.Nemesis.Fault;
 import io.concordat.jepsen.nemesis.Nemesis.Healing;
 import io.concordat.jepsen.nemesis.Nemesis.Injection;
 import io.concordat.jepsen.nemesis.NemesisContext.NodeChoice;
+import io.concordat.storage.DataFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -214,7 +215,7 @@ final class NodeFaults {
 
     private static void replaceDisks(NemesisContext context, List<Integer> nodes) throws IOException {
         for (int node : nodes) {
-            context.replaceDisk(node);
+            context.processes().replaceDisk(node);
         }
     }
 
@@ -241,6 +242,8 @@ final class NodeFaults {
         try (Stream<Path> all = Files.walk(data)) {
             files = all.filter(
                             file -> Files.isRegularFile(file) && file.toFile().length() > 0)
+                    // A start does not read a store's tables, so the node would stop after this fault has healed.
+                    .filter(file -> !file.startsWith(data.resolve(DataFiles.STORES)))
                     .sorted()
                     .toList();
         }

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
  * (EXT4_IOC_SHUTDOWN without flushing the journal).
  */
 final class PowerCutDisks implements AutoCloseable {
-    private static final long IMAGE_BYTES = 512L << 20;
+    private static final long IMAGE_BYTES = 1L << 30;
     private static final long UNMOUNT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final String SHUTDOWN =

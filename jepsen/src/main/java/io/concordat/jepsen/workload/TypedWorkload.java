@@ -95,7 +95,7 @@ public final class TypedWorkload<Q, R> implements ClusterWorkload {
         return this;
     }
 
-    /** Hosts the machine with {@link io.concordat.node.RocksDbStores#onDisk}. */
+    /** Hosts the machine with {@link io.concordat.Concordat#onDisk}. */
     public TypedWorkload<Q, R> onDisk() {
         machine = new TestedMachine(machine.type(), true);
         return this;

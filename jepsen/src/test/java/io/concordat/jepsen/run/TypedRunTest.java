@@ -144,7 +144,7 @@ class TypedRunTest {
                                 .checkedBy(new Lot(0, false), TypedRunTest::asserting, Request::lot),
                         300)
                 .assertLinearizable();
-        assertThat(directory.resolve("cluster/node-1/stores/machine")).isNotEmptyDirectory();
+        assertThat(directory.resolve("cluster/node-1/data/stores/machine")).isNotEmptyDirectory();
     }
 
     @Test

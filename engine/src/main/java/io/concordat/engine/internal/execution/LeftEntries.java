@@ -53,7 +53,7 @@ final class LeftEntries {
             if (left > 0) {
                 calls.warn("The proposed version opens " + name(scope) + " in its durable store, and would leave "
                         + left + " entries in the heap. Before that upgrade, you can host the machine with"
-                        + " RocksDbStores.onDisk instead, which moves them: see \"Move an existing state\" in"
+                        + " Concordat.onDisk instead, which moves them: see \"Move an existing state\" in"
                         + " docs/use/durable-state.md.");
             }
         }

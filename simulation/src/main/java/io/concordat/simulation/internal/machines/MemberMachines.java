@@ -1,6 +1,7 @@
 package io.concordat.simulation.internal.machines;
 
 import io.concordat.api.StateMachine;
+import io.concordat.runtime.internal.MachineOnDisk;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -11,7 +12,7 @@ public final class MemberMachines {
     public MemberMachines(String group, List<Supplier<StateMachine>> oldestFirst) {
         SimulatedKeyedStore store = new SimulatedKeyedStore();
         this.oldestFirst = oldestFirst.stream()
-                .map(each -> each instanceof OnSimulatedDisk onDisk ? onDisk.in(store, group) : each)
+                .map(each -> MachineOnDisk.bind(each, group, () -> store))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.plan;
 
+import io.concordat.DiskMachines;
 import io.concordat.api.StateMachine;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -14,7 +15,6 @@ import io.concordat.simulation.internal.cpu.Costs;
 import io.concordat.simulation.internal.cpu.CpuFault;
 import io.concordat.simulation.internal.cpu.Load;
 import io.concordat.simulation.internal.machines.MemberMachines;
-import io.concordat.simulation.internal.machines.OnSimulatedDisk;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -142,8 +142,7 @@ public final class SimulationPlan implements Cloneable {
 
     /** A machine on disk cannot run under the older engine revisions. */
     boolean needsNewestRevision() {
-        return Stream.concat(Stream.of(workload.machine()), upgrades.stream())
-                .anyMatch(OnSimulatedDisk.class::isInstance);
+        return Stream.concat(Stream.of(workload.machine()), upgrades.stream()).anyMatch(DiskMachines.class::isInstance);
     }
 
     public MemberMachines machinesOfNewMember(String group) {
