@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.apply;
 
 import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.engine.internal.usage.GroupUsage;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.concurrent.CancellationException;
@@ -13,13 +14,15 @@ final class ApplyLoop {
 
     private final Loop loop;
     private final Clock clock;
+    private final GroupUsage usage;
     private final Consumer<Throwable> failed;
     private volatile boolean stopped;
     private volatile Runnable onStop = () -> {};
 
-    ApplyLoop(Loop loop, Clock clock, Consumer<Throwable> failed) {
+    ApplyLoop(Loop loop, Clock clock, GroupUsage usage, Consumer<Throwable> failed) {
         this.loop = loop;
         this.clock = clock;
+        this.usage = usage;
         this.failed = failed;
         this.pauses = new Pauses(clock);
     }
@@ -63,7 +66,7 @@ final class ApplyLoop {
                     failed.accept(Thrown.printable(e));
                 }
             }
-            pauses.since(began);
+            usage.worked(pauses.since(began));
         };
     }
 

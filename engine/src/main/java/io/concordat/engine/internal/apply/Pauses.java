@@ -18,8 +18,8 @@ public final class Pauses {
         this.clock = clock;
     }
 
-    /** A task that was due, or began, at {@code since} (monotonic) has ended now. */
-    public void since(long since) {
+    /** A task that was due, or began, at {@code since} (monotonic) has ended now. Returns the time between. */
+    public long since(long since) {
         long now = clock.monotonicNanos();
         long at = now / SECOND_NANOS;
         int slot = (int) Math.floorMod(at, (long) SECONDS);
@@ -30,6 +30,7 @@ public final class Pauses {
             }
             longest[slot] = Math.max(longest[slot], now - since);
         }
+        return now - since;
     }
 
     public synchronized long longestMillis() {

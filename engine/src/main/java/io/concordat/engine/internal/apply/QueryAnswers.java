@@ -100,7 +100,7 @@ final class QueryAnswers {
         }
         Frame reply;
         try {
-            Bytes answer = machine.query(query.query());
+            Bytes answer = machine.query(query.from().clientKey(), query.query());
             reply = answer.length() <= mostBytes
                     ? frames.answer(query.id(), machine.appliedIndex(), answer)
                     : noAnswer(

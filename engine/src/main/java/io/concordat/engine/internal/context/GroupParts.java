@@ -85,6 +85,7 @@ public final class GroupParts {
     /** The group was removed from the cluster. Its late tasks may fail from now on, and that does not stop the node. */
     public void markRemoved() {
         removed = true;
+        node.shared().usage.removeGroup(id);
     }
 
     /** Gives the threads of a removed group back. Completes when the tasks that it has submitted have ended. */

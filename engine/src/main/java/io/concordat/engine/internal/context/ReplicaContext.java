@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.context;
 
 import io.concordat.batch.GroupContext;
+import io.concordat.change.Configuration;
 import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Limits;
@@ -12,6 +13,7 @@ import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.usage.GroupUsage;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
@@ -113,6 +115,14 @@ public record ReplicaContext(
 
     public CryptoCounters counters() {
         return parts.node.counters();
+    }
+
+    public GroupUsage usage() {
+        String name = group().name();
+        Configuration epoch = history().configuration();
+        String machine =
+                epoch == null ? name : epoch.group(name).flatMap(epoch::typeOf).orElse(name);
+        return parts.node.shared().usage.ofGroup(groupId(), name, machine);
     }
 
     public Conditions conditions() {

@@ -5,6 +5,7 @@ import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.leading.MoveSlots;
 import io.concordat.engine.internal.snapshot.PieceWindow;
+import io.concordat.engine.internal.usage.NodeUsage;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
@@ -20,6 +21,7 @@ public final class SharedByGroups {
 
     final PieceWindow pieces = new PieceWindow();
     public final InlineTime inlineTime;
+    public final NodeUsage usage;
     public final MoveSlots moveSlots = new MoveSlots();
     public final SharedSeals seals = new SharedSeals();
     public final RecentEntries recent = new RecentEntries();
@@ -45,6 +47,7 @@ public final class SharedByGroups {
         this.runtime = whole.runtime();
         this.cachingVerifier = new Verifier.CachingVerifier(counters.counting(whole.verifier()));
         this.inlineTime = new InlineTime(runtime.workClock());
+        this.usage = whole.facts() instanceof NodeUsage.Facts facts ? facts.usage() : new NodeUsage();
         divide(whole);
     }
 

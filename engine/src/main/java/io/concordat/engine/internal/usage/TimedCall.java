@@ -1,0 +1,14 @@
+package io.concordat.engine.internal.usage;
+
+import io.concordat.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A finished call into a state machine. It is a value, so one thread can measure it and another can book it.
+ *
+ * @param client the key that has sent the request, or {@link #LOCAL}; null for a call that the group makes itself
+ */
+public record TimedCall(CallKind kind, @Nullable Bytes client, long nanos) {
+    /** The program that hosts the member, when it reads without a key. */
+    public static final Bytes LOCAL = Bytes.utf8("(local)");
+}
