@@ -9,6 +9,7 @@ import io.concordat.client.ClientShutdown;
 import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.Durations;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import io.concordat.files.BackupHead;
 import io.concordat.files.BackupWriter;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,21 +33,26 @@ record BackupRun(ClientResources resources, Supplier<Configuration> configuratio
     private static final int ATTEMPTS = 3;
     private static final long PAUSE_NANOS = 200_000_000;
 
-    /** Begins again if members or versions have changed meanwhile, or if no node serves a snapshot any more. */
+    /** Begins again if members or versions have changed meanwhile, or with other sources if a snapshot cannot be read. */
     Backup write(Path file, Consumer<String> onWarning) throws IOException {
         try (BackupWriter out = new BackupWriter(file)) {
-            for (int attempt = 1; ; attempt++) {
+            Map<Integer, String> failed = new TreeMap<>();
+for (int attempt = 1; ; attempt++) {
                 Configuration present = present();
                 try {
-                    SortedMap<String, Long> indexes = write(present, out);
+                    SortedMap<String, Long> indexes = write(present, out, failed);
                     warning(present).ifPresent(onWarning);
+failed.forEach((node, why) -> onWarning.accept("The backup is complete, but node " + node + " has failed to send a snapshot (" + why + "). Check its log and its disk."));
                     return new Backup(file, out.finish(), present.epoch(), indexes);
                 } catch (ClientException e) {
                     if ((e.code() != ErrorCode.NOT_READY && !lostAGroup(present))
-                            || attempt == ATTEMPTS
-                            || !out.beginAgain()) {
-                        throw e;
-                    }
+                            || attempt == ATTEMPTS) {
+throw e;
+}
+if (!out.beginAgain()) {
+String reason = String.valueOf(e.getMessage()).replaceFirst("^" + e.code() + ": ", "");
+throw new ClientException(e.code(), Advice.with(reason, "Back up to a file, so that the backup can begin again with another member."));
+}
                 }
             }
         }
@@ -81,21 +88,28 @@ record BackupRun(ClientResources resources, Supplier<Configuration> configuratio
         }
     }
 
-    private SortedMap<String, Long> write(Configuration present, BackupWriter out) throws IOException {
+    /** {@code failed}: the sources that have dropped out so far, with the reasons. It gets further ones. */
+private SortedMap<String, Long> write(Configuration present, BackupWriter out, Map<Integer, String> failed) throws IOException {
         SortedMap<String, Long> indexes = new TreeMap<>();
         for (GroupDefinition group : present.groups()) {
             ClusterClient client = resources.newClient(group.id(), resources.newConnections(), resources.callbacks());
-            try {
+            Map<Integer, String> dropped = Map.of();
+try {
 
                 if (indexes.isEmpty()) {
                     out.head(new BackupHead(client.history().upTo(present.epoch()), present, Instant.now()));
                 }
-                CommonSnapshot.Found found = new CommonSnapshot(client, present, group, timeout).find();
-                new SnapshotDownload(Administration.through(client), group, found, timeout)
-                        .copyTo(out, present.roster().oneCorrect());
+                CommonSnapshot.Found found = new CommonSnapshot(client, present, group, timeout).find(failed);
+SnapshotDownload download = new SnapshotDownload(Administration.through(client), group, found, timeout);
+dropped = download.failures();
+download.copyTo(out, present.roster().oneCorrect());
                 indexes.put(group.name(), found.id().index());
             } catch (ClientException e) {
-                if (!isRemoved(group) || !out.omitGroup()) {
+                if (!isRemoved(group)) {
+failed.putAll(dropped);
+throw e;
+}
+if (!out.omitGroup()) {
                     throw e;
                 }
 

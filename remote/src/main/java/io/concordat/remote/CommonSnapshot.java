@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -61,7 +62,11 @@ final class CommonSnapshot {
         /** Its last answer has named an epoch that the client was still fetching. It needs no further snapshot. */
         boolean ahead;
 
-        boolean refusesKey;
+        /** Why it is no source. */
+@Nullable
+String failure;
+
+boolean refusesKey;
 
         long sessionIndex;
         int rounds;
@@ -97,7 +102,14 @@ final class CommonSnapshot {
         matching.add(newest.epoch());
     }
 
-    Found find() {
+    /**
+ * @param failed why nodes could not send an earlier snapshot. A new one shares its files with the old ones, so these
+ *     nodes are no sources, unless too few others exist
+ */
+Found find(Map<Integer, String> failed) {
+if (voters.stream().filter(voter -> !failed.containsKey(voter.node)).count() >= configuration.roster().oneCorrect()) {
+voters.forEach(voter -> voter.failure = failed.get(voter.node));
+}
         long deadline = System.nanoTime() + Durations.nanos(timeout);
         Bytes question = new ByteWriter(20).u32(group.id()).raw(openSession()).toBytes();
         while (true) {
@@ -168,7 +180,7 @@ final class CommonSnapshot {
                 .map(id -> new Found(
                         id,
                         voters.stream()
-                                .filter(voter -> voter.offers.contains(id))
+                                .filter(voter -> voter.failure == null && voter.offers.contains(id))
                                 .map(voter -> voter.node)
                                 .toList()))
                 .filter(found ->
@@ -183,7 +195,7 @@ final class CommonSnapshot {
         for (AskedVoter voter : voters) {
             if (voter.asked == null && (voter.sessionIndex <= 0 || voter.ahead)) {
                 voter.asked = list(voter, question);
-            } else if (voter.asked == null) {
+            } else if (voter.asked == null && (voter.failure == null || configuration.roster().byzantine())) {
                 ready.add(voter);
             }
         }
@@ -211,7 +223,7 @@ final class CommonSnapshot {
                 "group " + group.name() + ": a backup needs an equal, new snapshot at "
                         + configuration.roster().oneCorrect() + " of the voters"
                         + voters.stream()
-                                .map(voter -> "; node " + voter.node + ": " + voter.state)
+                                .map(voter -> "; node " + voter.node + ": " + Objects.requireNonNullElse(voter.failure, voter.state))
                                 .collect(Collectors.joining()));
     }
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * Copies one snapshot into a backup, a chunk at a time. The id proves the manifest and the manifest each chunk, so no
@@ -40,7 +41,7 @@ final class SnapshotDownload {
     private final SnapshotId id;
     private final Duration timeout;
     private final Deque<Integer> sources;
-    private final StringBuilder failures = new StringBuilder();
+    private final SortedMap<Integer, String> failures = new TreeMap<>();
 
     SnapshotDownload(Administration nodes, GroupDefinition group, CommonSnapshot.Found found, Duration timeout) {
         this.nodes = nodes;
@@ -79,7 +80,7 @@ final class SnapshotDownload {
                 answers.put(node, Blocking.await(answer));
             } catch (ClientException e) {
                 sources.remove(node);
-                failures.append("; node ").append(node).append(": ").append(e.getMessage());
+                failures.put(node, String.valueOf(e.getMessage()));
             }
         });
         for (Bytes content : answers.values()) {
@@ -91,11 +92,19 @@ final class SnapshotDownload {
         throw new ClientException(
                 ErrorCode.NOT_READY,
                 "group " + group.name() + ": a backup needs equal bytes of the durable store at " + id.index()
-                        + " from " + oneCorrect + " of the nodes, and " + answers.keySet() + " have answered"
-                        + failures);
+                        + " from " + oneCorrect + " of the nodes, and " + answers.keySet() + " have answered" + describeFailures());
     }
 
-    private Bytes question(int number) {
+    /** Why sources have dropped out, by node. It grows during the copy. */
+SortedMap<Integer, String> failures() {
+return failures;
+}
+
+private String describeFailures() {
+return failures.entrySet().stream().map(each -> "; node " + each.getKey() + ": " + each.getValue()).collect(Collectors.joining());
+}
+
+private Bytes question(int number) {
         return id.encode(new ByteWriter(160).u32(group.id())).u32(number).toBytes();
     }
 
@@ -113,10 +122,10 @@ final class SnapshotDownload {
             } catch (ClientException e) {
                 failure = String.valueOf(e.getMessage());
             }
-            failures.append("; node ").append(node).append(": ").append(failure);
+            failures.put(node, failure);
         }
         throw new ClientException(
                 ErrorCode.NOT_READY,
-                "group " + group.name() + ": no node serves the snapshot at " + id.index() + failures);
+                "group " + group.name() + ": no node serves the snapshot at " + id.index() + describeFailures());
     }
 }
