@@ -1,18 +1,3 @@
-import io.concordat.Concordat;
-import io.concordat.api.Codec;
-import io.concordat.api.Command;
-import io.concordat.api.KeyedState;
-import io.concordat.api.Node;
-import io.concordat.api.StateMap;
-import io.concordat.records.RecordCodec;
-import io.concordat.records.RecordMachine;
-import io.concordat.remote.ConcordatClient;
-import java.math.BigDecimal;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Arrays;
-import java.util.UUID;
-
 /** The accounts on which docs/operate/inspect.md shows how to find a bad command. */
 public final class Bank extends RecordMachine<Bank.Payment> {
     public record Payment(UUID id, String account, BigDecimal amount) implements Command.Returning<BigDecimal> {}
@@ -46,8 +31,10 @@ public final class Bank extends RecordMachine<Bank.Payment> {
         }
     }
 
+    /** With {@code -Dbank.disk=true}, the accounts are on disk. */
     public static Node serve(Path member) throws Exception {
-        return Concordat.node(member).host("bank", Bank::new).start();
+        Supplier<StateMachine> banks = Boolean.getBoolean("bank.disk") ? Concordat.onDisk(Bank::new) : Bank::new;
+        return Concordat.node(member).host("bank", banks).start();
     }
 
     public static void main(String[] args) throws Exception {

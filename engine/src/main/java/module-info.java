@@ -34,6 +34,7 @@ module io.concordat.engine {
             io.concordat.simulation,
             io.concordat.storage;
     exports io.concordat.engine.internal.store to
+            io.concordat.node,
             io.concordat.simulation,
             io.concordat.storage;
 }

@@ -20,7 +20,6 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.TypedGroup;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.MachineVersions;
-import io.concordat.files.ConfigRefused;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.ClusterRecovery;
 import io.concordat.node.ClusterRestore;
@@ -293,8 +292,7 @@ class PartsOnDiskTest {
             assertThatThrownBy(() -> ClusterRecovery.of(survivor)
                             .host(GROUP, Orders::new)
                             .run())
-                    .isInstanceOfSatisfying(ConfigRefused.class, refusal -> assertThat(refusal.expected())
-                            .contains("RocksDbStores.onDisk"));
+                    .hasMessageContainingAll("lacks the checkpoint", "--stores");
             ClusterRecovery.of(survivor).host(GROUP, paused).run();
         }
         try (RocksDbStores stores = new RocksDbStores(home.resolve("recovered"));

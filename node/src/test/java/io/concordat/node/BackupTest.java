@@ -88,6 +88,29 @@ class BackupTest {
     }
 
     @Test
+    void aBackupTurnsToAnotherMemberWhenItsSourceIsDamaged() throws Exception {
+        Path file = home.resolve("c.backup");
+        AtomicInteger damaged = new AtomicInteger();
+        AtomicInteger failures = new AtomicInteger();
+        try (TicketCluster cluster = TicketCluster.init(home.resolve("c"), "raft", 3)) {
+            for (int node : List.of(1, 2, 3)) {
+                cluster.start(
+                        node,
+                        setup -> answering(setup, (operation, answer) -> {
+                            if (operation == NodeOperations.SNAPSHOT_PIECE
+                                    && damaged.updateAndGet(first -> first == 0 ? node : first) == node) {
+                                failures.incrementAndGet();
+                                return Bytes.EMPTY;
+                            }
+                            return answer;
+                        }));
+            }
+            assertThat(cluster.backup(file)).isEqualTo(ClusterRestore.from(file).verify());
+            assertThat(failures).hasValue(1);
+        }
+    }
+
+    @Test
     void aBackupThatFailsLeavesTheEarlierOneAndNothingElse() throws Exception {
         Path file = Files.createDirectory(home.resolve("backups")).resolve("c.backup");
         AtomicBoolean damaging = new AtomicBoolean();
@@ -188,6 +211,8 @@ class BackupTest {
             Map.of(
                             NodeOperations.SNAPSHOTS,
                             Bytes.wrap(new byte[20]),
+                            NodeOperations.PURGE,
+                            Bytes.wrap(new byte[12]),
                             NodeOperations.SNAPSHOT_PIECE,
                             id.encode(new ByteWriter(160).u32(0)).u32(0).toBytes())
                     .forEach((operation, question) -> assertThatThrownBy(() -> Administration.through(ordinary.client())

@@ -335,7 +335,7 @@ class ClusterRecoveryTest {
         assertThat(files(node)).isEqualTo(before);
     }
 
-    private static boolean succeeds(Object... command) throws InterruptedException {
+    static boolean succeeds(Object... command) throws InterruptedException {
         try {
             List<String> words = Stream.of(command).map(Object::toString).toList();
             return new ProcessBuilder(words).start().waitFor() == 0;

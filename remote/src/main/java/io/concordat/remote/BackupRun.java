@@ -37,22 +37,26 @@ record BackupRun(ClientResources resources, Supplier<Configuration> configuratio
     Backup write(Path file, Consumer<String> onWarning) throws IOException {
         try (BackupWriter out = new BackupWriter(file)) {
             Map<Integer, String> failed = new TreeMap<>();
-for (int attempt = 1; ; attempt++) {
+            for (int attempt = 1; ; attempt++) {
                 Configuration present = present();
                 try {
                     SortedMap<String, Long> indexes = write(present, out, failed);
                     warning(present).ifPresent(onWarning);
-failed.forEach((node, why) -> onWarning.accept("The backup is complete, but node " + node + " has failed to send a snapshot (" + why + "). Check its log and its disk."));
+                    failed.forEach((node, why) -> onWarning.accept("The backup is complete, but node " + node
+                            + " has failed to send a snapshot (" + why + "). Check its log and its disk."));
                     return new Backup(file, out.finish(), present.epoch(), indexes);
                 } catch (ClientException e) {
-                    if ((e.code() != ErrorCode.NOT_READY && !lostAGroup(present))
-                            || attempt == ATTEMPTS) {
-throw e;
-}
-if (!out.beginAgain()) {
-String reason = String.valueOf(e.getMessage()).replaceFirst("^" + e.code() + ": ", "");
-throw new ClientException(e.code(), Advice.with(reason, "Back up to a file, so that the backup can begin again with another member."));
-}
+                    if ((e.code() != ErrorCode.NOT_READY && !lostAGroup(present)) || attempt == ATTEMPTS) {
+                        throw e;
+                    }
+                    if (!out.beginAgain()) {
+                        String reason = String.valueOf(e.getMessage()).replaceFirst("^" + e.code() + ": ", "");
+                        throw new ClientException(
+                                e.code(),
+                                Advice.with(
+                                        reason,
+                                        "Back up to a file, so that the backup can begin again with another member."));
+                    }
                 }
             }
         }
@@ -89,27 +93,28 @@ throw new ClientException(e.code(), Advice.with(reason, "Back up to a file, so t
     }
 
     /** {@code failed}: the sources that have dropped out so far, with the reasons. It gets further ones. */
-private SortedMap<String, Long> write(Configuration present, BackupWriter out, Map<Integer, String> failed) throws IOException {
+    private SortedMap<String, Long> write(Configuration present, BackupWriter out, Map<Integer, String> failed)
+            throws IOException {
         SortedMap<String, Long> indexes = new TreeMap<>();
         for (GroupDefinition group : present.groups()) {
             ClusterClient client = resources.newClient(group.id(), resources.newConnections(), resources.callbacks());
             Map<Integer, String> dropped = Map.of();
-try {
+            try {
 
                 if (indexes.isEmpty()) {
                     out.head(new BackupHead(client.history().upTo(present.epoch()), present, Instant.now()));
                 }
                 CommonSnapshot.Found found = new CommonSnapshot(client, present, group, timeout).find(failed);
-SnapshotDownload download = new SnapshotDownload(Administration.through(client), group, found, timeout);
-dropped = download.failures();
-download.copyTo(out, present.roster().oneCorrect());
+                SnapshotDownload download = new SnapshotDownload(Administration.through(client), group, found, timeout);
+                dropped = download.failures();
+                download.copyTo(out, present.roster().oneCorrect());
                 indexes.put(group.name(), found.id().index());
             } catch (ClientException e) {
                 if (!isRemoved(group)) {
-failed.putAll(dropped);
-throw e;
-}
-if (!out.omitGroup()) {
+                    failed.putAll(dropped);
+                    throw e;
+                }
+                if (!out.omitGroup()) {
                     throw e;
                 }
 

@@ -63,10 +63,10 @@ final class CommonSnapshot {
         boolean ahead;
 
         /** Why it is no source. */
-@Nullable
-String failure;
+        @Nullable
+        String failure;
 
-boolean refusesKey;
+        boolean refusesKey;
 
         long sessionIndex;
         int rounds;
@@ -103,13 +103,14 @@ boolean refusesKey;
     }
 
     /**
- * @param failed why nodes could not send an earlier snapshot. A new one shares its files with the old ones, so these
- *     nodes are no sources, unless too few others exist
- */
-Found find(Map<Integer, String> failed) {
-if (voters.stream().filter(voter -> !failed.containsKey(voter.node)).count() >= configuration.roster().oneCorrect()) {
-voters.forEach(voter -> voter.failure = failed.get(voter.node));
-}
+     * @param failed why nodes could not send an earlier snapshot. A new one shares its files with the old ones, so these
+     *     nodes are no sources, unless too few others exist
+     */
+    Found find(Map<Integer, String> failed) {
+        if (voters.stream().filter(voter -> !failed.containsKey(voter.node)).count()
+                >= configuration.roster().oneCorrect()) {
+            voters.forEach(voter -> voter.failure = failed.get(voter.node));
+        }
         long deadline = System.nanoTime() + Durations.nanos(timeout);
         Bytes question = new ByteWriter(20).u32(group.id()).raw(openSession()).toBytes();
         while (true) {
@@ -195,7 +196,8 @@ voters.forEach(voter -> voter.failure = failed.get(voter.node));
         for (AskedVoter voter : voters) {
             if (voter.asked == null && (voter.sessionIndex <= 0 || voter.ahead)) {
                 voter.asked = list(voter, question);
-            } else if (voter.asked == null && (voter.failure == null || configuration.roster().byzantine())) {
+            } else if (voter.asked == null
+                    && (voter.failure == null || configuration.roster().byzantine())) {
                 ready.add(voter);
             }
         }
@@ -223,7 +225,8 @@ voters.forEach(voter -> voter.failure = failed.get(voter.node));
                 "group " + group.name() + ": a backup needs an equal, new snapshot at "
                         + configuration.roster().oneCorrect() + " of the voters"
                         + voters.stream()
-                                .map(voter -> "; node " + voter.node + ": " + Objects.requireNonNullElse(voter.failure, voter.state))
+                                .map(voter -> "; node " + voter.node + ": "
+                                        + Objects.requireNonNullElse(voter.failure, voter.state))
                                 .collect(Collectors.joining()));
     }
 }

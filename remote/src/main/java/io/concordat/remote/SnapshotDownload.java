@@ -92,19 +92,22 @@ final class SnapshotDownload {
         throw new ClientException(
                 ErrorCode.NOT_READY,
                 "group " + group.name() + ": a backup needs equal bytes of the durable store at " + id.index()
-                        + " from " + oneCorrect + " of the nodes, and " + answers.keySet() + " have answered" + describeFailures());
+                        + " from " + oneCorrect + " of the nodes, and " + answers.keySet() + " have answered"
+                        + describeFailures());
     }
 
     /** Why sources have dropped out, by node. It grows during the copy. */
-SortedMap<Integer, String> failures() {
-return failures;
-}
+    SortedMap<Integer, String> failures() {
+        return failures;
+    }
 
-private String describeFailures() {
-return failures.entrySet().stream().map(each -> "; node " + each.getKey() + ": " + each.getValue()).collect(Collectors.joining());
-}
+    private String describeFailures() {
+        return failures.entrySet().stream()
+                .map(each -> "; node " + each.getKey() + ": " + each.getValue())
+                .collect(Collectors.joining());
+    }
 
-private Bytes question(int number) {
+    private Bytes question(int number) {
         return id.encode(new ByteWriter(160).u32(group.id())).u32(number).toBytes();
     }
 

@@ -49,7 +49,7 @@ public final class NativeLibrary {
      * As {@link #load}, without writing to {@code data}. Where no other place works, as in a container with a read-only
      * root, the node has left its library there.
      */
-    static synchronized void loadForReading(Path data) throws StorageException {
+    public static synchronized void loadForReading(Path data) throws StorageException {
         try {
             load(null);
         } catch (StorageException failure) {

@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
 import io.concordat.config.Limits;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.KeyValueStore;
@@ -17,20 +18,25 @@ import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot.SnapshotStart;
 import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.SnapshotMark;
+import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.storage.DataDirectory.Identity;
 import io.concordat.storage.internal.history.HistoryAudit;
 import io.concordat.storage.internal.legacy.FormatOneSlots;
 import io.concordat.storage.internal.segments.SegmentDamage;
 import io.concordat.storage.internal.segments.StoppedSegments;
+import io.concordat.storage.internal.store.StoppedStores;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,6 +46,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ObjIntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -55,6 +62,8 @@ public final class OfflineVerify {
     private static final Pattern REFUSED_BY_SYSTEM = Pattern.compile("Permission denied|Too many open files");
 
     private final Path directory;
+    private final StoppedStores stores;
+    private final ObjIntConsumer<String> progress;
     private final AuditTerms terms;
     private final Collection<Integer> expected;
     private final List<Mismatch> mismatches = new ArrayList<>();
@@ -67,7 +76,14 @@ public final class OfflineVerify {
     private final Map<Integer, States> states = new TreeMap<>();
     private int node;
 
-    private OfflineVerify(Path directory, AuditTerms terms, Collection<Integer> expected) {
+    private OfflineVerify(
+            Path directory,
+            AuditTerms terms,
+            Collection<Integer> expected,
+            StoppedStores stores,
+            ObjIntConsumer<String> progress) {
+        this.stores = stores;
+        this.progress = progress;
         this.directory = directory;
         this.terms = terms;
         this.expected = expected;
@@ -82,8 +98,24 @@ public final class OfflineVerify {
      *     another code when this process cannot read it, which says nothing about the data
      */
     public static Verification verify(Path directory, AuditTerms terms, Collection<Integer> groups) throws IOException {
+        return verify(directory, terms, groups, null, (group, percent) -> {});
+    }
+
+    /**
+     * As {@link #verify(Path, AuditTerms, Collection)}.
+     *
+     * @param stores the member's durable stores that are not in {@code directory}
+     * @param progress gets a group, and the percentage of a checkpoint of its store that has been read
+     */
+    public static Verification verify(
+            Path directory,
+            AuditTerms terms,
+            Collection<Integer> groups,
+            @Nullable Path stores,
+            ObjIntConsumer<String> progress)
+            throws IOException {
         try (DirectoryLock lock = DirectoryLock.borrow(directory)) {
-            return new OfflineVerify(directory, terms, groups).run();
+            return new OfflineVerify(directory, terms, groups, new StoppedStores(directory, stores), progress).run();
         }
     }
 
@@ -276,7 +308,11 @@ public final class OfflineVerify {
                             "it says that this node never ran, but its log was opened " + report.boots() + " times"));
                 }
                 judge(report);
-                checkSnapshots(disk, report);
+                checkStates(
+                        disk,
+                        report,
+                        identity.cluster(),
+                        entered == null ? null : entered.group(group).orElse(null));
                 groups.add(report);
             }
         }
@@ -321,26 +357,58 @@ public final class OfflineVerify {
         return Volume.list(directory.resolve(folder));
     }
 
+    /** {@code definition}: null in epoch 0, which the log does not describe. */
+    private void checkStates(Disk disk, LogAudit.Report log, Bytes cluster, @Nullable GroupDefinition definition)
+            throws IOException {
+        String number = Integer.toUnsignedString(log.group());
+        SnapshotStore snapshots = SnapshotStore.open(disk.snapshots(log.group()));
+        StoreAudit durable = new StoreAudit(
+                stores,
+                new StoreCheckpoints(cluster, log.group(), node),
+                snapshots,
+                definition != null && MachineOnDisk.isAmong(definition.versions()),
+                percent -> progress.accept(definition == null ? number : definition.name(), percent));
+        durable.checkOrigin();
+        checkSnapshots(disk, log, snapshots, durable);
+        for (Map.Entry<Path, IOException> each : durable.damage().entrySet()) {
+            IOException cause = each.getValue();
+            String what = cause instanceof NoSuchFileException
+                    ? cause.getMessage() + " is missing"
+                    : Advice.without(String.valueOf(cause.getMessage()));
+            StorageException failure = StorageException.failed(what, cause);
+            if (blamesTheReader(failure)) {
+                throw failure;
+            }
+            mismatches.add(new Mismatch(
+                    Volume.name(directory, each.getKey()), -1, "group " + number + " durable store", what));
+        }
+    }
+
     /**
      * Checks the snapshots and the saved state of a group: manifests, each chunk, and the state hash of the whole. A
      * log that has lost its first entries needs one of the snapshots.
      */
-    private void checkSnapshots(Disk disk, LogAudit.Report log) throws IOException {
+    private void checkSnapshots(Disk disk, LogAudit.Report log, SnapshotStore store, StoreAudit durable)
+            throws IOException {
         int group = log.group();
         LogStart start = log.start();
         String number = Integer.toUnsignedString(group);
-        SnapshotStore store = SnapshotStore.open(disk.snapshots(group));
+
         List<DamagedSnapshotException> damaged = new ArrayList<>(store.damaged());
         boolean continued = start == null || start.boundary().index() == 0;
         Manifest signed = signedSnapshot(store, log);
         List<Manifest> stored = Stream.concat(store.manifests().stream(), Stream.ofNullable(store.saved()))
                 .distinct()
                 .toList();
+        List<Manifest> lacking = new ArrayList<>();
+        for (Manifest manifest : stored) {
+            if (!durable.check(manifest, directory.resolve("snapshots").resolve(number))) {
+                lacking.add(manifest);
+            }
+        }
         states.put(
                 group,
-                new States(
-                        signed == null ? null : "snapshots/" + number + "/" + signed.file(),
-                        stored.stream().anyMatch(each -> each.store() != null)));
+                new States(signed == null ? null : "snapshots/" + number + "/" + signed.file(), durable.hasUnread()));
         if (store.unreadableSaved() != null) {
             mismatches.add(new Mismatch(
                     "snapshots/" + number + "/" + store.unreadableSaved(),
@@ -357,6 +425,7 @@ public final class OfflineVerify {
                     LoadedSnapshot.verifyContent(store, manifest);
                 }
                 continued |= start != null
+                        && !lacking.contains(manifest)
                         && store.manifests().contains(manifest)
                         && SnapshotStart.leadsOn(
                                 start.boundary(), start.snapshot(), manifest, index -> hash(disk, group, index));
@@ -373,7 +442,8 @@ public final class OfflineVerify {
                     "snapshots/" + number,
                     -1,
                     "group " + number + " snapshot " + start.snapshot().index(),
-                    "the log begins after " + start.boundary().index() + " and no whole snapshot leads there"));
+                    "the log begins after " + start.boundary().index() + " and no whole snapshot leads there"
+                            + (lacking.isEmpty() ? "" : ": the durable store lacks its checkpoint")));
         }
     }
 
@@ -479,7 +549,7 @@ public final class OfflineVerify {
      * The stored states of one group.
      *
      * @param signed the file of the snapshot that a quorum has signed; null if there is none
-     * @param durableStore whether one of them refers to a durable store
+     * @param durableStore whether one of them refers to a durable store that was not read
      */
     public record States(@Nullable String signed, boolean durableStore) {}
 

@@ -6,7 +6,6 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.internal.PathArguments;
 import io.concordat.engine.internal.execution.FrozenGroup;
-import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.restore.LogReplay;
 import io.concordat.engine.internal.restore.LogSurvey;
 import io.concordat.engine.internal.snapshot.ForeignSnapshot;
@@ -16,6 +15,7 @@ import io.concordat.files.InputFile;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.restore.BackupSnapshots;
 import io.concordat.node.internal.restore.MemberLogs;
+import io.concordat.runtime.internal.MachineOnDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "state",
         description = "List the maps of a stopped member or a backup with their sizes, or print their entries. Each"
-                + " row names the index of its state. A backup also shows the maps in a RocksDbStore.",
+                + " row names the index of its state.",
         footer = {
             "",
             "Examples:",
@@ -58,6 +58,11 @@ final class InspectStateCommand extends Inspection {
 
     @Mixin
     private EntryFilter filter = new EntryFilter();
+
+    @Override
+    Path source() {
+        return source;
+    }
 
     @Override
     void inspect(RowStream rows) throws IOException {
@@ -171,15 +176,17 @@ final class InspectStateCommand extends Inspection {
         }
         if (stored != null) {
             StateListing listing = listing(logs.configuration(), group, stored.index(), rows);
-            survey.states().each(stored, GroupMachine.machineEntries(listing));
-            listing.finish(stored.own() != null, stored.store());
+            listing.list(
+                    stored, entries -> survey.states().each(stored, entries), borrowed.content(logs, group, stored));
         }
         if (behind) {
             String replay = " For the state there, pass --group " + group.name() + " --at " + index
                     + (builtIn ? "" : " " + codeOptions(logs.configuration(), group));
             rows.note("group " + group.name() + ": " + (stored == null ? "no state is stored, and " : "")
                     + "the log goes on to index " + index + "."
-                    + (stored != null && stored.store() != null ? "" : replay));
+                    + (stored != null && stored.store() != null && !MachineOnDisk.isAmong(group.versions())
+                            ? ""
+                            : replay));
         }
     }
 
@@ -188,7 +195,7 @@ final class InspectStateCommand extends Inspection {
         LogReplay replay = inspected.replay(code(inspected, rows), index, index).executeUpTo(index);
         FrozenGroup state = replay.state();
         StateListing listing = listing(inspected.logs.configuration(), group, state.index(), rows);
-        state.view().scan(KeyRange.all(), GroupMachine.machineEntries(listing));
+        listing.visitAll(entries -> state.view().scan(KeyRange.all(), entries), replay.storeContent());
         listing.finish(state.own() != null, null);
         noteIfRewritten(replay, group, rows);
         long committed = inspected.survey.committed();

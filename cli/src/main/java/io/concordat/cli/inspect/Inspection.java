@@ -7,15 +7,21 @@ import io.concordat.change.internal.MachineVersions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.MachineOptions;
+import io.concordat.cli.internal.StoresOption;
+import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.execution.UserMachine;
 import io.concordat.engine.internal.restore.LogReplay;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.internal.code.MachineCatalog;
+import io.concordat.node.internal.restore.BorrowedStores;
 import io.concordat.node.internal.restore.MemberCode;
 import io.concordat.node.internal.restore.MemberLogs;
+import io.concordat.runtime.internal.MachineOnDisk;
+import java.io.IOError;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +44,9 @@ abstract class Inspection extends ResultCommand implements EntrySources.GroupRea
     EntrySources sources = new EntrySources();
 
     @Mixin
+    private StoresOption stores = new StoresOption();
+
+    @Mixin
     private MachineOptions options = new MachineOptions();
 
     @Option(
@@ -47,16 +56,28 @@ abstract class Inspection extends ResultCommand implements EntrySources.GroupRea
 
     private SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
 
+    @SuppressWarnings("NullAway.Init") // set by call()
+    BorrowedStores borrowed;
+
+    /** The member's directory, or a backup. */
+    abstract Path source();
+
     abstract void inspect(RowStream rows) throws IOException;
 
     @Override
     public Integer call() throws IOException {
-        try (ScratchStore store = new ScratchStore();
-                RowStream rows = new RowStream(output.json(), readable || output.showsTables())) {
+        try (ScratchDirectory scratch = new ScratchDirectory(Path.of(System.getProperty("java.io.tmpdir")));
+                ScratchStore store = new ScratchStore(scratch);
+                RowStream rows = new RowStream(output.json(), readable || output.showsTables());
+                BorrowedStores opened =
+                        new BorrowedStores(source(), stores.directory, scratch, rows.progress::inStore)) {
+            borrowed = opened;
             machines = options.load(store);
             inspect(rows);
         } catch (RowStream.ReaderGone e) {
             return 0;
+        } catch (IOError e) {
+            throw StorageException.failed(String.valueOf(e.getMessage()), e);
         } catch (MachineFailure | UserMachine.ApplyFailedException e) {
             throw new CommandFailed(
                             ErrorCode.FAILED, String.valueOf(e.getMessage()), "the code that has executed this log")
@@ -130,10 +151,10 @@ abstract class Inspection extends ResultCommand implements EntrySources.GroupRea
     }
 
     /** Throws if the machine is missing, or if a replay would write to its store. */
-    MemberCode code(InspectedGroup inspected, RowStream rows) {
+    MemberCode code(InspectedGroup inspected, RowStream rows) throws IOException {
         MemberLogs logs = inspected.logs;
         GroupDefinition of = inspected.definition;
-        if (inspected.hasStore()) {
+        if (inspected.hasStore() && !MachineOnDisk.isAmong(of.versions())) {
             throw MemberCode.storeWouldChange(of);
         }
         if (of.services().isEmpty() && !hasMachine(logs.configuration(), of)) {
@@ -143,7 +164,9 @@ abstract class Inspection extends ResultCommand implements EntrySources.GroupRea
                             codeOptions(logs.configuration(), of))
                     .next("Pass these options, or choose another --group.");
         }
-        return new MemberCode(logs, new MachineCatalog(machines, true), true, rows.progress::at);
+        // Groups are read one after the other, so one store at a time is enough.
+        borrowed.close();
+        return new MemberCode(logs, MachineCatalog.forReplay(machines), borrowed, true, rows.progress::at);
     }
 
     static void noteIfRewritten(LogReplay replay, GroupDefinition of, RowStream rows) {

@@ -105,7 +105,7 @@ public final class MachineOptions {
                     "the state machine " + name + " cannot be loaded: " + e,
                     "a class in --classpath that implements StateMachine and has a constructor without parameters,"
                             + " or CLASS:VERSION if its constructor takes the version as a String. To recover a"
-                            + " machine that needs more, such as a durable store, use ClusterRecovery from Java");
+                            + " machine that needs more, such as its own store, use ClusterRecovery from Java");
         }
         return () -> {
             try {

@@ -5,14 +5,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Shows on a terminal's stderr how far long work has come. Work that ends within a second shows nothing. */
 public final class ProgressLine implements AutoCloseable {
     private static final String ERASE = "\r\u001b[K";
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private volatile String group = "";
-    private volatile long entry;
+    private volatile Supplier<String> work = () -> "reading";
     private long seconds; // under this
     private boolean drawn; // under this
 
@@ -23,15 +23,21 @@ public final class ProgressLine implements AutoCloseable {
     }
 
     public void at(String name, long number) {
-        group = name;
-        entry = number;
+        work = () -> "reading group " + name + ", entry " + number;
+    }
+
+    public void inStore(String group, int percent) {
+        show("reading the store of group " + group + ", " + percent + " %");
+    }
+
+    public void show(String activity) {
+        work = () -> activity;
     }
 
     private synchronized void draw() {
         if (!timer.isShutdown()) {
             seconds++;
-            String place = group.isEmpty() ? "" : " group " + PlainText.line(group) + ", entry " + entry;
-            System.err.print(ERASE + "reading" + place + " (" + seconds + " s)");
+            System.err.print(ERASE + PlainText.line(work.get()) + " (" + seconds + " s)");
             drawn = true;
         }
     }

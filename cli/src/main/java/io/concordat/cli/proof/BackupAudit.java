@@ -35,9 +35,6 @@ final class BackupAudit {
             Manifest state = new BackupSnapshots(backup).of(group).manifest();
             mustHold(backup, known.outOfBounds(group.id(), state.membership().epoch(), state.index()));
             unproved.add(Part.STATES, group.name());
-            if (state.store() != null) {
-                unproved.add(Part.DURABLE_STORES, group.name());
-            }
         }
         unproved.add(Part.NOTES, "when the backup was taken");
         unproved.add(Part.NOTES, "which groups were removed meanwhile");

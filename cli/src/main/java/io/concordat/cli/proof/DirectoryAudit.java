@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,7 +68,8 @@ final class DirectoryAudit {
     private TrustedEpochs known;
 
     /** Without a {@code keyFile}, the directory is checked against its own. */
-    DirectoryAudit(Path home, @Nullable Path keyFile) throws IOException {
+    DirectoryAudit(Path home, @Nullable Path keyFile, @Nullable Path stores, ObjIntConsumer<String> progress)
+            throws IOException {
         this.home = home;
         this.data = home.resolve(NodeFile.DATA);
         LocalCluster alone = keyFile == null ? SingleMemberFile.read(home) : null;
@@ -75,7 +77,7 @@ final class DirectoryAudit {
         this.known = keys.epochs();
         checkEpochsFile(data);
         checkEpochsFile(home);
-        this.found = OfflineVerify.verify(data, terms(alone), firstGroups());
+        this.found = OfflineVerify.verify(data, terms(alone), firstGroups(), stores, progress);
         mismatches.addAll(0, found.mismatches());
         checkFirstEpoch();
         describeLogs();
@@ -277,7 +279,7 @@ final class DirectoryAudit {
             case UNUSED_STATE -> Map.of(Part.SNAPSHOTS, "data/" + name);
             case SAVED_STATE -> Map.of(Part.SAVED_STATES, "data/" + name);
             case HISTORY -> Map.of(Part.HISTORY, "data/history");
-            case RESTORED_STORE -> Map.of(Part.DURABLE_STORES, "data/snapshots/*/restored-*");
+            case RESTORED_STORE -> Map.of(); // proved or named together with its snapshot
             case KEY -> Map.of(Part.LOCAL_FILES, "data/" + name);
             case IDENTITY -> Map.of(Part.NOTES, "the node's number");
             case WATERMARK -> Map.of(Part.NOTES, "where each log ends");

@@ -26,7 +26,8 @@ final class Unproved {
         SAVED_STATES("savedStates", "nobody signs the saved state of a stop, but inspect and recover prefer it"),
         HISTORY("history", "it keeps no commit certificates"),
         DURABLE_STORES(
-                "durableStores", "their content is checked only by a recovery, or by the first start after a restore"),
+                "durableStores",
+                "they were not found, or do not match as keyed stores; name stores elsewhere with --stores"),
         RECOVERY("recovery", "recover would finish an interrupted recovery with these files, which were not read"),
         CLIENT_SIGNATURES("clientSignatures", "those in the log are not checked; a receipt proves one"),
         NOTES("notes", "only their writer vouches for them"),

@@ -3,6 +3,8 @@ package io.concordat.cli.proof;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.PathArguments;
+import io.concordat.cli.internal.ProgressLine;
+import io.concordat.cli.internal.StoresOption;
 import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
@@ -20,6 +22,7 @@ import io.concordat.storage.OfflineVerify.Verification;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +61,9 @@ public final class VerifyCommand extends ResultCommand {
     private @Nullable Path keys;
 
     @Mixin
+    private StoresOption stores = new StoresOption();
+
+    @Mixin
     private UnusedOptions unused = new UnusedOptions();
 
     @Override
@@ -71,6 +77,7 @@ public final class VerifyCommand extends ResultCommand {
         if (!Files.isDirectory(home)) {
             try (InputFile file = InputFile.open(home)) {
                 file.refuseTerminal();
+                unused.noteIf(true, "for a file", "--stores");
                 ServiceDump dump = ServiceDump.of(file);
                 unused.noteIf(
                         dump != null,
@@ -83,8 +90,9 @@ public final class VerifyCommand extends ResultCommand {
             }
         }
         FileErrors.requireAccess(home.resolve(NodeFile.DATA));
-        try {
-            return show(new DirectoryAudit(home, keys));
+        DirectoryAudit audit;
+        try (ProgressLine progress = new ProgressLine()) {
+            audit = new DirectoryAudit(home, keys, stores.directory, progress::inStore);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.STORAGE_FAILED) {
                 throw e;
@@ -92,12 +100,19 @@ public final class VerifyCommand extends ResultCommand {
             throw new CommandFailed(e.code(), String.valueOf(e.getMessage()), "")
                     .next("The data was not checked, and may be sound. Remove this cause, and verify it again.");
         }
+        return show(audit);
     }
 
     private int backup(InputFile file) throws IOException {
-        BackupFile backup = BackupFile.open(file);
-        Backup whole = new BackupSnapshots(backup).verify();
+        List<String> unread = new ArrayList<>();
+        BackupFile backup;
+        Backup whole;
+        try (ProgressLine progress = new ProgressLine()) {
+            backup = BackupFile.open(file);
+            whole = new BackupSnapshots(backup).verify(progress::inStore, unread::add);
+        }
         Unproved unproved = BackupAudit.of(backup, keys == null ? null : AuditorKeys.read(keys));
+        unread.forEach(group -> unproved.add(Unproved.Part.DURABLE_STORES, group));
         Map<String, Object> result =
                 Json.object("ok", true, "bytes", whole.bytes(), "epoch", whole.epoch(), "groups", whole.indexes());
         result.put("cluster", backup.head().history().cluster().toHex());

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands of the page on inspect run as printed. This process takes the place of the shell and of each JVM. */
 @Tag("slow")
@@ -48,12 +48,19 @@ class InspectPageTest {
         Thread.currentThread().setContextClassLoader(usual);
         stop();
         classes.close();
+        System.clearProperty("bank.disk");
     }
 
     /** A backup under PBFT fills the log up to a checkpoint, so a short interval saves time. */
     @ParameterizedTest
-    @ValueSource(strings = {"raft --nodes 3", "pbft --nodes 4 --set pbft.checkpoint-interval=16"})
-    void aCommandThatTheLogHasLostIsFoundAndCorrectedWhileTheClusterServes(String chosen) throws Exception {
+    @CsvSource({
+        "raft --nodes 3, false",
+        "raft --nodes 3, true",
+        "pbft --nodes 4 --set pbft.checkpoint-interval=16, false"
+    })
+    void aCommandThatTheLogHasLostIsFoundAndCorrectedWhileTheClusterServes(String chosen, String onDisk)
+            throws Exception {
+        System.setProperty("bank.disk", onDisk);
         protocol = chosen;
         classes = new URLClassLoader(
                 new URL[] {

@@ -6,6 +6,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.View;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves a machine's entries from the heap to its store, in steps and under the same keys. The progress is ordinary
@@ -62,6 +63,14 @@ public final class DiskMove {
     /** Whether this key of the heap records the progress of the move. */
     public static boolean isOwn(Bytes key) {
         return key.length() >= OWN.length() && key.slice(0, OWN.length()).equals(OWN);
+    }
+
+    /** The key of the store that this key of the heap marks as void; null if it is no such mark. */
+    public static @Nullable Bytes voidedBy(Bytes key) {
+        int length = VOIDED.length();
+        return key.length() >= length && key.slice(0, length).equals(VOIDED)
+                ? key.slice(length, key.length() - length)
+                : null;
     }
 
     /** A larger entry stays in the heap. A step that failed on it would hold up all timers for ever. */

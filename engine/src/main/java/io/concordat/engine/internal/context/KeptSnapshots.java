@@ -31,6 +31,7 @@ public final class KeptSnapshots {
     private final KeyValueStore log;
     private final boolean startsWithMany;
     private LogState latest;
+    private boolean awaitsPins;
 
     private record LogState(long marked, long synced, EpochHistory entered) {}
 
@@ -77,9 +78,25 @@ public final class KeptSnapshots {
         }));
     }
 
+    /** Otherwise an idle group would keep the snapshot of a finished backup, with the values that were erased since. */
+    private void removeAfterPins() {
+        if (!awaitsPins) {
+            awaitsPins = true;
+            loop.schedule(SnapshotServer.PINNED_NANOS + 1, () -> {
+                awaitsPins = false;
+                if (!store.checkpoints().stopped()) {
+                    removeOld(latest);
+                }
+            });
+        }
+    }
+
     private void removeOld(LogState state) {
         long oldest = marks.oldest(state.synced());
         Set<SnapshotId> pinned = server.pinned();
+        if (!pinned.isEmpty()) {
+            removeAfterPins();
+        }
         EpochHistory history = state.entered();
         pool.execute(() -> {
             server.closeIdleStreams();

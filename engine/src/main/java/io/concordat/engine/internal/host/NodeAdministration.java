@@ -97,6 +97,13 @@ public final class NodeAdministration {
                             answer,
                             new BackupService(groups, client.clientKey())
                                     .operation(request.getOperation(), frame.joinedPayload()));
+                case NodeOperations.PURGE -> {
+                    PurgeRequest purge = ByteReader.all(frame.joinedPayload(), PurgeRequest::decode);
+                    forAdministrators(
+                            answer,
+                            () -> CompletableFuture.completedFuture(
+                                    purge.advance(groups).encode()));
+                }
                 default -> {
                     return false;
                 }

@@ -162,8 +162,12 @@ final class StatusReporter {
     private StatusReply.Builder metrics(Protocol.Status status) {
         LogWriter writer = context.writer();
         GroupCounters counters = context.parts().counters;
-        return brief(status)
-                .setNode(context.self())
+        StatusReply.Builder reply = brief(status);
+        if (context.parts().snapshots.store.checkpoints().inUse()) {
+            reply.setStoreBytes(context.parts().storeBytes());
+        }
+        context.parts().storeSpace.spareBytes().ifPresent(reply::setStoreSpareBytes);
+        return reply.setNode(context.self())
                 .setGroup(context.group().name())
                 .setProtocol(context.setup().protocol().name())
                 .setSnapshotIndex(snapshots.snapshotIndex())

@@ -86,6 +86,9 @@ public final class LogReplay {
 
         /** Called before each entry, to show progress. */
         default void executes(String group, long index) {}
+
+        /** Called while a whole durable store is read, to show progress. */
+        default void readsStore(String group, int percent) {}
     }
 
     /**
@@ -105,7 +108,7 @@ public final class LogReplay {
     /** Begins at the state in a backup, or without one at the first entry. */
     public static LogReplay after(@Nullable ForeignSnapshot base, Disk disk, StoredLog log, Code code)
             throws IOException {
-        return new LogReplay(disk, log, code, replay -> base == null ? null : base.loadForReplay());
+        return new LogReplay(disk, log, code, replay -> base == null ? null : base.loadForReplay(replay.checkpoints));
     }
 
     private interface Beginning {
@@ -126,6 +129,8 @@ public final class LogReplay {
         this.name = definition().name();
         this.calls = new MachineCalls(name);
         this.store = SnapshotStore.open(disk.snapshots(history.group()), checkpoints);
+        store.keepRestored();
+        checkpoints.reportTo(percent -> code.readsStore(name, percent));
         LoadedSnapshot loaded = beginning.load(this);
         long index = loaded == null ? 0 : loaded.manifest().index();
         this.epoch = history.epochAt(index + 1);
@@ -199,6 +204,13 @@ public final class LogReplay {
     /** Without the content of a durable store. */
     public FrozenGroup state() {
         return machine.freeze();
+    }
+
+    /** The content of the durable store; null without one. */
+    public @Nullable InputStream storeContent() throws IOException {
+        FrozenGroup frozen = machine.freezeDurably();
+        Summary durable = StoreRecord.read(frozen.view());
+        return durable == null ? null : checkpoints.read(frozen.index(), durable);
     }
 
     /** As {@link GroupMachine#reportPublishedTo}. */

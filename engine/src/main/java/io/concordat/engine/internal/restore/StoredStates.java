@@ -10,6 +10,7 @@ import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot.SnapshotStart;
 import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.error.internal.Advice;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.runtime.internal.Logs;
@@ -103,6 +104,7 @@ public final class StoredStates {
     LoadedSnapshot load(long index) throws IOException {
         String damage = "its manifest is missing or damaged";
         String later = "";
+        boolean withStore = false;
         // If the newest state of the last survivor is damaged, a doubtful one with a warning is better than none.
         boolean lastResort = index == Long.MAX_VALUE && boundary.index() > 0;
         for (Manifest manifest : lastResort ? newestFirst : usable()) {
@@ -114,13 +116,16 @@ public final class StoredStates {
                 return LoadedSnapshot.load(store, manifest);
             } catch (DamagedSnapshotException e) {
                 damage = String.valueOf(e.getMessage());
+                withStore |= manifest.store() != null;
                 Logs.of(StoredStates.class).error("a stored state cannot be used: {}", damage);
             }
         }
         if (boundary.index() > 0) {
             throw StorageException.failed(
-                    "the log begins after " + boundary.index() + ", and no intact snapshot covers the earlier entries ("
-                            + damage + ")" + later,
+                    Advice.with(
+                            "the log begins after " + boundary.index()
+                                    + ", and no intact snapshot covers the earlier entries (" + damage + ")" + later,
+                            withStore ? "If the member's stores are not in data/stores, pass --stores DIR." : ""),
                     null);
         }
         return null;

@@ -7,12 +7,14 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.Restoration;
 import io.concordat.engine.internal.state.FrozenState;
+import io.concordat.engine.internal.store.ProgressStream;
 import io.concordat.engine.internal.store.StoreEntries;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A snapshot outside a node's disk, such as in a backup. Its chunks are read when they are needed. Blocks. */
 public final class ForeignSnapshot {
@@ -46,11 +48,16 @@ public final class ForeignSnapshot {
 
     /** With all keyed state in the heap, so that commands can be executed on it. */
     public FrozenGroup loadWhole() throws IOException {
-        return with(loadForReplay().state().freeze());
+        return with(LoadedSnapshot.load(store, manifest).state().freeze());
     }
 
-    /** As a member loads its own snapshot. Not for a group with a durable store. */
-    public LoadedSnapshot loadForReplay() throws IOException {
+    /** As a member loads its own snapshot. The content of a durable store goes to {@code checkpoints}. */
+    public LoadedSnapshot loadForReplay(StoreCheckpoints checkpoints) throws IOException {
+        Summary durable = manifest.store();
+        if (durable != null) {
+            checkpoints.distrust(checkpoints.name(manifest.index(), durable));
+            checkpoints.receive(manifest.index(), durable, contentOf(durable));
+        }
         return LoadedSnapshot.load(store, manifest);
     }
 
@@ -63,17 +70,13 @@ public final class ForeignSnapshot {
         LoadedSnapshot.each(store, manifest, entries);
     }
 
-    /** Visits the entries of a keyed store. Returns false, and visits nothing, if the machine has no such store. */
-    public boolean eachInStore(BiConsumer<Bytes, Bytes> visitor) throws IOException {
+    /** The content of a keyed store; null unless the snapshot has one whose entries give its digest. Reads them all. */
+    public @Nullable InputStream keyedStore(IntConsumer percent) throws IOException {
         Summary durable = manifest.store();
-        if (durable == null || !StoreEntries.match(contentOf(durable), durable)) {
-            return false;
-        }
-        StoreEntries entries = new StoreEntries(contentOf(durable));
-        for (var entry = entries.next(); entry != null; entry = entries.next()) {
-            visitor.accept(entry.getKey(), entry.getValue());
-        }
-        return true;
+        return durable != null
+                        && StoreEntries.match(new ProgressStream(contentOf(durable), durable.bytes(), percent), durable)
+                ? contentOf(durable)
+                : null;
     }
 
     private FrozenGroup with(FrozenState keyed) {

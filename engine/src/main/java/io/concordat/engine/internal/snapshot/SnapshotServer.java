@@ -24,7 +24,7 @@ public final class SnapshotServer {
     private static final Logger LOG = Logs.of(SnapshotServer.class);
 
     /** A receiver asks again after a few seconds; after this time its transfer has ended. */
-    static final long PINNED_NANOS = 30_000_000_000L;
+    public static final long PINNED_NANOS = 30_000_000_000L;
 
     private final SnapshotStore store;
     private final Executor pool;

@@ -8,6 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.StoreKeeper;
 import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.engine.internal.store.ProgressStream;
 import io.concordat.engine.internal.store.StoreEntries;
 import io.concordat.engine.internal.store.StoreState;
 import io.concordat.error.ErrorCode;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,6 +65,7 @@ public final class StoreCheckpoints implements StoreKeeper {
     /** Kept, because its snapshot may not have begun yet. */
     private volatile String lastSaved = "";
 
+    private volatile IntConsumer percent = done -> {};
     private volatile long bytes;
     private volatile boolean stopped;
 
@@ -94,7 +97,17 @@ public final class StoreCheckpoints implements StoreKeeper {
         return checkpoint.matches("[0-9a-f]+-\\d+-\\d+-0");
     }
 
-    String name(long index, Summary state) {
+    /** {@code listener} gets the percentage of each checkpoint that is being read or received. */
+    public void reportTo(IntConsumer listener) {
+        percent = listener;
+    }
+
+    /** The name of the checkpoint of the empty store. */
+    public String origin() {
+        return origin;
+    }
+
+    public String name(long index, Summary state) {
         return String.format(
                 Locale.ROOT, "%s%020d-%s", owner, index, state.digest().toHex().substring(0, 16));
     }
@@ -240,6 +253,11 @@ public final class StoreCheckpoints implements StoreKeeper {
         return keyed == null ? null : keyed.freezeLastBatch();
     }
 
+    /** Null unless a machine runs on a keyed store. */
+    public @Nullable StoreState keyed() {
+        return StoreState.of(working);
+    }
+
     /** Whether a machine was opened on a store. */
     public boolean inUse() {
         return working != null;
@@ -292,7 +310,8 @@ public final class StoreCheckpoints implements StoreKeeper {
     void receive(long index, Summary agreed, InputStream content) throws IOException {
         String name = name(index, agreed);
         create(name, () -> {
-            Summary found = call("receive", () -> store().receive(name, content));
+            InputStream watched = new ProgressStream(content, agreed.bytes(), percent);
+            Summary found = call("receive", () -> store().receive(name, watched));
             if (!agreed.equals(found)) {
                 throw new IOException("its content gives " + found + ", and the members have agreed on " + agreed);
             }
@@ -431,7 +450,7 @@ public final class StoreCheckpoints implements StoreKeeper {
 
     /** All content of a checkpoint. */
     public InputStream read(long index, Summary state) throws IOException {
-        return call("read", () -> store().read(name(index, state)));
+        return new ProgressStream(call("read", () -> store().read(name(index, state))), state.bytes(), percent);
     }
 
     /** See {@link StoreStreams#piece}. */
@@ -454,7 +473,7 @@ public final class StoreCheckpoints implements StoreKeeper {
         streams.keepOnly(readers);
     }
 
-    boolean stopped() {
+    public boolean stopped() {
         return stopped;
     }
 

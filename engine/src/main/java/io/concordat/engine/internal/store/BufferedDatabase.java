@@ -22,6 +22,7 @@ final class BufferedDatabase {
 
     final FailureLatch latch = new FailureLatch();
 
+    final StorePurge purge;
     private final StoreDatabase database;
     private final StoreTotals totals;
     private final UndoJournal journal;
@@ -49,6 +50,7 @@ final class BufferedDatabase {
 
     BufferedDatabase(StoreDatabase database, StoreTotals totals) {
         this.database = database;
+        this.purge = new StorePurge(database::startPurge);
         this.totals = totals;
         this.journal = new UndoJournal(database);
     }

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.store;
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** What a {@link StoreState} needs of a disk. Nothing here has to survive a crash. */
@@ -12,6 +13,11 @@ public interface StoreDatabase extends EntrySource {
 
     /** The last write has removed or replaced entries of {@code obsoleteBytes}, and left {@code liveBytes} in all. */
     default void reclaim(long obsoleteBytes, long liveBytes) throws IOException {}
+
+    /** Begins to rewrite its files without removed and replaced values, if {@code reserve} stays spare. Thread-safe. */
+    default CompletableFuture<?> startPurge(long reserve) {
+        return CompletableFuture.completedFuture(true);
+    }
 
     /** The free space on its volume, less what its own upkeep may need. May block. Thread-safe. */
     default long spareBytes() throws IOException {

@@ -243,6 +243,11 @@ public final class StoreState implements BatchedState, MoveTarget {
         return database.spareBytes();
     }
 
+    /** Those of the present database. */
+    public StorePurge purges() {
+        return database.purge;
+    }
+
     /** The number of changes since the last {@link #commit}. */
     public synchronized long position() {
         return database.position();

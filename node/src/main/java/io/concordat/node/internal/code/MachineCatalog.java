@@ -40,6 +40,7 @@ public final class MachineCatalog {
     private final SortedMap<String, Map<String, Supplier<StateMachine>>> machines = new TreeMap<>();
 
     private final Supplier<ServiceCatalog> services;
+    private final boolean followsLog;
     private volatile @Nullable Abilities abilities;
 
     /**
@@ -48,6 +49,11 @@ public final class MachineCatalog {
      * @param withServices false for a node none of whose groups can mount services
      */
     public MachineCatalog(SortedMap<String, Supplier<StateMachine>> hosted, boolean withServices) {
+        this(hosted, withServices, false);
+    }
+
+    private MachineCatalog(SortedMap<String, Supplier<StateMachine>> hosted, boolean withServices, boolean followsLog) {
+        this.followsLog = followsLog;
         hosted.forEach((group, all) -> {
             Map<String, Supplier<StateMachine>> versions = new LinkedHashMap<>();
             for (Supplier<StateMachine> machine : MachineVersions.of(all)) {
@@ -64,6 +70,21 @@ public final class MachineCatalog {
         });
         // On the caller's thread, whose class loader sees the providers of the program.
         this.services = withServices ? loadServices() : () -> new ServiceCatalog(List.of());
+    }
+
+    /** For a tool: each machine also runs on disk, where the log says that it did. */
+    public static MachineCatalog forReplay(SortedMap<String, Supplier<StateMachine>> hosted) {
+        return new MachineCatalog(hosted, true, true);
+    }
+
+    private @Nullable Supplier<StateMachine> find(Map<String, Supplier<StateMachine>> versions, String version) {
+        Supplier<StateMachine> inHeap = followsLog ? versions.get(MachineOnDisk.ownVersion(version)) : null;
+        if (inHeap == null || versions.containsKey(version)) {
+            return versions.get(version);
+        }
+        return inHeap instanceof MachineOfType type
+                ? new MachineOfType(type.type(), type.machines().andThen(MachineOnDisk::unbound))
+                : () -> MachineOnDisk.unbound(inHeap.get());
     }
 
     /** A broken provider matters only to a node that mounts services. */
@@ -175,7 +196,7 @@ public final class MachineCatalog {
                             + (versions.isEmpty() ? "" : ". It hosts that name as the state machine of a single group"),
                     "a program that calls Concordat.node(directory).hostType(\"" + type + "\", …)");
         }
-        if (versions.get(version) instanceof MachineOfType found) {
+        if (find(versions, version) instanceof MachineOfType found) {
             return found;
         }
         throw lacks("the type '" + type + "'", version, List.copyOf(versions.keySet()));
@@ -198,7 +219,7 @@ public final class MachineCatalog {
     public Supplier<StateMachine> select(GroupDefinition group, Settings agreed) {
         if (group.services().isEmpty()) {
             Map<String, Supplier<StateMachine>> versions = versionsOf(group.name());
-            Supplier<StateMachine> found = versions.get(group.versions().get(0));
+            Supplier<StateMachine> found = find(versions, group.versions().get(0));
             if (found == null) {
                 throw lacks(
                         "the state machine of group '" + group.name() + "'",
@@ -255,20 +276,19 @@ public final class MachineCatalog {
                             + (machines.isEmpty() ? "" : ". It has machines for " + machines.keySet()),
                     "a program that calls Concordat.node(directory).host(\"" + group + "\", …)"
                             + "; for `concordat recover` or `inspect`, --classpath JARS --machine " + group + "=CLASS"
-                            + "; to recover a machine with a durable store, ClusterRecovery.host in Java");
+                            + "; to recover a machine that opens its own store, ClusterRecovery.host in Java");
         }
         return versions;
     }
 
-    private static ConfigRefused lacks(String what, String needed, List<String> present) {
+    private ConfigRefused lacks(String what, String needed, List<String> present) {
         return new ConfigRefused(
                 ErrorCode.WRONG_VERSION,
                 what + " is needed in version '" + needed + "', and this member has only " + present,
                 "a program that has version '" + needed + "' too"
-                        + (MachineOnDisk.ownVersion(needed).equals(needed)
+                        + (followsLog || MachineOnDisk.ownVersion(needed).equals(needed)
                                 ? ""
-                                : ": host the machine with RocksDbStores.onDisk."
-                                        + " To recover it, use ClusterRecovery from Java"));
+                                : ": host the machine with Concordat.onDisk"));
     }
 
     /** Asks each provider on the class path for a machine, so it is computed only when an administrator needs it. */

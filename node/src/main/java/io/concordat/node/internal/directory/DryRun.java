@@ -70,6 +70,16 @@ public final class DryRun {
         }
     }
 
+    /** A file or a whole folder gets another name on its volume. */
+    void rename(Path entry, Path target) throws IOException {
+        placeOf(target);
+        if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
+                && mountPoints.contains(place(entry.toAbsolutePath()).real().toString())) {
+            throw obstacle(
+                    entry + " is mounted, so it cannot be moved", "Mount it elsewhere, and put a link in its place.");
+        }
+    }
+
     /** If the changes so far take noticeable space from the volume of {@code directory}, they must leave this much. */
     void keepFree(Path directory, long bytes) throws IOException {
         Space space = place(directory.toAbsolutePath()).space();

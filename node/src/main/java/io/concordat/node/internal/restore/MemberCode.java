@@ -12,11 +12,17 @@ import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.node.internal.code.FirstConfiguration;
 import io.concordat.node.internal.code.MachineCatalog;
+import io.concordat.runtime.internal.MachineOnDisk;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
-/** The code that executes the logs of a stopped member. If it is {@code readOnly}, it may have no durable store. */
-public record MemberCode(MemberLogs logs, MachineCatalog catalog, boolean readOnly, ObjLongConsumer<String> progress)
+/** The code that executes the logs of a stopped member. If it is {@code readOnly}, no machine may open a store. */
+public record MemberCode(
+        MemberLogs logs,
+        MachineCatalog catalog,
+        BorrowedStores stores,
+        boolean readOnly,
+        ObjLongConsumer<String> progress)
         implements LogReplay.Code {
     @Override
     public int self() {
@@ -35,8 +41,9 @@ public record MemberCode(MemberLogs logs, MachineCatalog catalog, boolean readOn
 
     @Override
     public Supplier<StateMachine> machines(GroupDefinition group, Configuration configuration) {
-        Supplier<StateMachine> machines = catalog.select(group, configuration);
-        if (readOnly && new MachineSource(machines).store() != null) {
+        Supplier<StateMachine> machines = MachineOnDisk.bind(
+                catalog.select(group, configuration), group.name(), () -> stores.of(logs, group.id()));
+        if (readOnly && !MachineOnDisk.isAmong(group.versions()) && new MachineSource(machines).store() != null) {
             throw storeWouldChange(group);
         }
         return machines;
@@ -44,15 +51,20 @@ public record MemberCode(MemberLogs logs, MachineCatalog catalog, boolean readOn
 
     public static ConfigRefused storeWouldChange(GroupDefinition group) {
         return ConfigRefused.usage(
-                "the group " + group.name() + " keeps data in a durable store, which executing its log would change",
+                "the group " + group.name() + " opens its own durable store, which executing its log would change",
                 "--group with another group, or no --at, --replies or --machine for this one."
-                        + " Only ClusterRecovery.until replays a store: run it"
-                        + " on copies of the member and its store. `concordat inspect state BACKUP` shows a"
+                        + " Only ClusterRecovery.until replays such a store: run it"
+                        + " on copies of the member and its store. `concordat inspect state --stores DIR` shows a"
                         + " RocksDbStore");
     }
 
     @Override
     public void executes(String group, long index) {
         progress.accept(group, index);
+    }
+
+    @Override
+    public void readsStore(String group, int percent) {
+        stores.progress.accept(group, percent);
     }
 }

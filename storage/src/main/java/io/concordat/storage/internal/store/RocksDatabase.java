@@ -6,6 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.store.EntrySource;
 import io.concordat.engine.internal.store.StoreDatabase;
+import io.concordat.error.internal.Advice;
 import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,6 +57,10 @@ final class RocksDatabase implements StoreDatabase {
     private static final int SHORT_RUN = 32;
 
     private static final int ANY_RUN = 0;
+
+    /** A start reads no data blocks, and the checkpoints share the damaged table. */
+    private static final String CURE_FOR_DAMAGE = "A restart does not repair a damaged table. " + Advice.FETCH_AGAIN
+            + " Otherwise recover another member, or restore a backup.";
 
     private final Path directory;
     private final Options options;
@@ -112,7 +117,12 @@ final class RocksDatabase implements StoreDatabase {
             }
             return call.run();
         } catch (RocksDBException e) {
-            throw new IOException("RocksDB has failed in " + directory + ": " + e.getMessage(), e);
+            boolean damaged = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
+            throw new IOException(
+                    Advice.with(
+                            "RocksDB has failed in " + directory + ": " + e.getMessage(),
+                            damaged ? CURE_FOR_DAMAGE : ""),
+                    e);
         } finally {
             closing.readLock().unlock();
         }
@@ -260,6 +270,14 @@ final class RocksDatabase implements StoreDatabase {
                 - Math.min(tableBytes(), StoreTuning.COMPACTION_BYTES);
     }
 
+    /** Also reads the blocks that a scan skips. */
+    void verifyTables() throws IOException {
+        whileOpen(() -> {
+            rocks.verifyChecksum();
+            return true;
+        });
+    }
+
     long tableBytes() throws IOException {
         return whileOpen(() -> rocks.getLongProperty("rocksdb.live-sst-files-size"));
     }
@@ -271,6 +289,11 @@ final class RocksDatabase implements StoreDatabase {
                 .filter(each -> each.sequence < latest)
                 .map(each -> each.released)
                 .toArray(CompletableFuture[]::new));
+    }
+
+    @Override
+    public CompletableFuture<?> startPurge(long reserve) {
+        return compactor.startPurge(reserve);
     }
 
     void purge(Duration waitForViews) throws IOException {

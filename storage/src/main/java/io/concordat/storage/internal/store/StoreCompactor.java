@@ -1,6 +1,7 @@
 package io.concordat.storage.internal.store;
 
 import io.concordat.api.KeyRange;
+import io.concordat.error.internal.Advice;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.FileStore;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -118,6 +120,29 @@ final class StoreCompactor {
 
     private synchronized long liveBytes() {
         return debt.liveBytes();
+    }
+
+    /**
+     * As {@link #purge}, in the background. Checkpoints keep the old tables until two more snapshots are written. Those
+     * need commands, so the purge must leave the {@code reserve} below which commands are refused.
+     */
+    CompletableFuture<?> startPurge(long reserve) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        long missing = reserve + database.tableBytes() - database.spareBytes();
+                        if (missing > 0) {
+                            throw new IOException(Advice.with(
+                                    "a purge of " + directory + " needs " + ((missing >> 20) + 1)
+                                            + " MiB more free space",
+                                    "Enlarge that volume, and repeat the command."));
+                        }
+                        purge(Duration.ofMinutes(1));
+                    } catch (IOException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                THREADS);
     }
 
     /** Returns when no live table holds a value that was removed or replaced before the call. */

@@ -122,7 +122,7 @@ public final class StoreDirectory implements KeyedStore, Closeable {
     @Override
     public synchronized void revert(String checkpoint) throws IOException {
         Path saved = verified(checkpoint);
-        state.replace(StoreTotals.decode(Bytes.wrap(Files.readAllBytes(saved.resolve(SUMMARY)))), () -> {
+        state.replace(totals(saved), () -> {
             DurableFiles.deleteTree(working);
             Files.createDirectory(working);
             for (Path file : list(saved)) {
@@ -179,9 +179,24 @@ public final class StoreDirectory implements KeyedStore, Closeable {
         DurableFiles.sync(checkpoints);
     }
 
-    /** RocksDB takes a truncated manifest for the trace of a crash, and silently opens without its last tables. */
+    /** Adds a checkpoint of another store, which stays as it is. For a store that is thrown away afterwards. */
+    public void borrow(Path checkpoint) throws IOException {
+        Path copy = Files.createDirectory(checkpoints.resolve(checkpoint.getFileName()));
+        for (Path file : list(checkpoint.toAbsolutePath())) {
+            TableLinks.borrow(file, copy);
+        }
+    }
+
+    static StoreTotals totals(Path checkpoint) throws IOException {
+        return StoreTotals.decode(Bytes.wrap(Files.readAllBytes(checkpoint.resolve(SUMMARY))));
+    }
+
     private Path verified(String checkpoint) throws IOException {
-        Path saved = resolve(checkpoints, checkpoint);
+        return verified(resolve(checkpoints, checkpoint));
+    }
+
+    /** RocksDB takes a truncated manifest for the trace of a crash, and silently opens without its last tables. */
+    static Path verified(Path saved) throws IOException {
         Path seal = saved.resolve(SEAL);
         // The example that programs copied up to release 0.6 writes no seal.
         if (Files.exists(seal) && !Bytes.wrap(Files.readAllBytes(seal)).equals(seal(saved))) {

@@ -19,6 +19,21 @@ final class TableLinks {
         return file.toString().endsWith(".sst");
     }
 
+    /** As {@link #linkOrCopy}, but prefers a symbolic link, which also reaches another volume or a read-only one. */
+    static void borrow(Path file, Path directory) throws IOException {
+        Path copy = directory.resolve(file.getFileName().toString());
+        if (!isTable(file)) {
+            // Without the mode, because the original may be read-only.
+            Files.write(copy, Files.readAllBytes(file));
+            return;
+        }
+        try {
+            Files.createSymbolicLink(copy, file);
+        } catch (IOException | UnsupportedOperationException noLink) {
+            linkOrCopy(file, directory);
+        }
+    }
+
     /** The content of a table is durable afterwards. */
     static void linkOrCopy(Path file, Path directory) throws IOException {
         Path copy = directory.resolve(file.getFileName().toString());

@@ -1,0 +1,26 @@
+package io.concordat.change.internal;
+
+import io.concordat.bytes.Bytes;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The answer to {@link NodeOperations#PURGE}. It is sent as its name. */
+public enum PurgeState {
+    /** The member has not executed the index yet. */
+    BEHIND,
+    RUNNING,
+    /** Also if the group has no store. */
+    DONE,
+    /** The store is the program's own, which the node cannot purge. */
+    UNSUPPORTED;
+
+    public Bytes encode() {
+        return Bytes.utf8(name());
+    }
+
+    public static Optional<PurgeState> decode(Bytes answer) {
+        return Stream.of(values())
+                .filter(state -> state.encode().equals(answer))
+                .findFirst();
+    }
+}
