@@ -274,7 +274,7 @@ public final class SnapshotWriter {
                 }
             }
             // A state that is kept aside replaces no log, and is evidence.
-            if (parts.foundDamage()) {
+            if (parts.foundDamage() && !draft.isAside()) {
                 throw new DamagedStateException();
             }
             return finish(parts.summary());

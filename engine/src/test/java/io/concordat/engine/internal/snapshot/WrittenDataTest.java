@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.InMemoryFolder;
+import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.state.MerkleState;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,11 @@ class WrittenDataTest {
         seats[7] = 1;
 
         assertThatThrownBy(() -> States.write(store, 2, state)).isInstanceOf(DamagedStateException.class);
+        SnapshotWriter.writeAside(
+                store,
+                new FrozenGroup(2, 0, frozen, null),
+                new SnapshotWriter.WriteJob.Metadata(3, intact.hash(), States.MEMBERS, intact.pace()));
+        assertThat(store.asideFile()).as("a repair still keeps the evidence").isNotNull();
         assertThat(store.manifests()).containsExactly(intact);
     }
 

@@ -1,0 +1,168 @@
+package io.concordat.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.Concordat;
+import io.concordat.api.Command;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Node;
+import io.concordat.api.Query;
+import io.concordat.api.StateMachine;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.Right;
+import io.concordat.node.internal.member.HostedNode;
+import io.concordat.remote.ConcordatAdmin;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Changes of a cluster in which a machine changes stored arrays, and the manual's ways out. */
+@Tag("slow")
+class DamagedStateTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final List<Node> nodes = new ArrayList<>();
+    private volatile boolean corrected;
+
+    @TempDir
+    private Path home;
+
+    private void start(int members) throws Exception {
+        for (int member = 1; member <= members; member++) {
+            var builder = Concordat.node(home.resolve("node-" + member)).host("hall", Hall::new);
+            nodes.add((corrected ? builder.set("replay.accept", "all") : builder).start());
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(Node::close);
+        nodes.clear();
+    }
+
+    private ConcordatAdmin admin() {
+        return ConcordatAdmin.connect(home.resolve("admin.toml"), home.resolve("cluster.toml"), PATIENCE);
+    }
+
+    private String sell() {
+        return nodes.get(0)
+                .group("hall")
+                .within(PATIENCE)
+                .submit(Bytes.utf8("sell"))
+                .join()
+                .orThrow()
+                .toUtf8();
+    }
+
+    private void damage(String protocol, int members) throws Exception {
+        int ports = PortAllocator.freeRun(10 * members);
+        new ClusterInit(
+                        home,
+                        protocol,
+                        members,
+                        List.of("127.0.0.1"),
+                        ports,
+                        Map.of("groups", "hall", "pbft.checkpoint-interval", "16"),
+                        false)
+                .write();
+        start(members);
+        sell();
+        sell();
+    }
+
+    private static boolean isDamaged(Node node) {
+        return ((HostedNode) node).metrics().get("hall").getStateDamaged();
+    }
+
+    private void awaitDamage() {
+        Eventually.eventually("all report the damage", () -> nodes.stream().allMatch(DamagedStateTest::isDamaged));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void correctedCodeHasAllDataAfterAHandoverHasFoundTheDamage(String protocol) throws Exception {
+        int members = protocol.equals("raft") ? 3 : 4;
+        damage(protocol, members);
+        try (ConcordatAdmin admin = admin()) {
+            admin.renew();
+            awaitDamage();
+            assertThat(sell()).isEqualTo("3");
+            assertThatThrownBy(admin::renew).hasMessageContainingAll("group hall", "Bytes.wrap");
+            assertThatThrownBy(admin::saveSnapshots).hasMessageContaining("Bytes.wrap");
+            assertThat(admin.addClient("elsewhere", List.of(Right.read("main", ""))))
+                    .isNotEmpty();
+        }
+        stop();
+        assertThatThrownBy(() -> start(1)).hasMessageContainingAll("group hall", "Bytes.wrap");
+
+        corrected = true;
+        start(members);
+        assertThat(sell()).isEqualTo("4");
+        try (ConcordatAdmin admin = admin()) {
+            admin.renew();
+            assertThat(admin.saveSnapshots()).isNotEmpty();
+        }
+        assertThat(nodes).noneMatch(DamagedStateTest::isDamaged);
+    }
+
+    @Test
+    void aRecoveryWithCorrectedCodeHasAllData() throws Exception {
+        damage("pbft", 4);
+        try (ConcordatAdmin admin = admin()) {
+            admin.renew();
+        }
+        awaitDamage();
+        stop();
+
+        corrected = true;
+        ClusterRecovery.of(home.resolve("node-1")).host("hall", Hall::new).run();
+        start(1);
+        assertThat(sell()).isEqualTo("3");
+    }
+
+    @Test
+    void aDamagedGroupGetsNoHandoverButCanBeRemoved() throws Exception {
+        damage("raft", 1);
+        try (ConcordatAdmin admin = admin()) {
+            assertThatThrownBy(admin::saveSnapshots).hasMessageContaining("Bytes.wrap");
+            assertThatThrownBy(admin::renew).hasMessageContainingAll("group hall", "Bytes.wrap");
+            assertThat(admin.removeGroups(List.of("hall")).group("hall")).isEmpty();
+            assertThat(admin.renew().epoch()).isEqualTo(2);
+        }
+    }
+
+    /** Each command sells a seat. Until it is corrected, it changes the array that it has stored. */
+    private final class Hall implements StateMachine {
+        private static final Bytes KEY = Bytes.utf8("hall");
+        private KeyedState state;
+        private byte[] seats;
+
+        @Override
+        public void open(KeyedState opened) {
+            state = opened;
+            Bytes stored = state.get(KEY);
+            seats = stored == null ? new byte[400] : stored.toArray();
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            seats[0]++;
+            state.put(KEY, Bytes.wrap(corrected ? seats.clone() : seats));
+            return Bytes.utf8("" + seats[0]);
+        }
+
+        @Override
+        public Bytes query(Query query) {
+            return Bytes.EMPTY;
+        }
+    }
+}
