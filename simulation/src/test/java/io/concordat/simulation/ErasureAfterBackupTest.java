@@ -7,9 +7,12 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.NodeOperations;
+import io.concordat.change.internal.PurgeState;
 import io.concordat.change.internal.StoredSnapshots;
 import io.concordat.client.Administration;
+import io.concordat.client.ClusterClient;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,39 +20,57 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup pins its snapshot for a while, and that snapshot may hold a value that is erased meanwhile. */
 class ErasureAfterBackupTest {
+    private ScriptedChanges script;
+    private ClusterClient client;
+
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void anIdleGroupRemovesTheSnapshotOfAFinishedBackup(String protocol) throws MalformedException {
-        CrowdedCluster cluster = new CrowdedCluster(protocol, 2, Map.of("pbft.checkpoint-interval", "8"));
-        cluster.millisUntilReady();
-        Administration nodes = Administration.through(cluster.client(1));
-        saveNew(cluster, nodes);
-        SnapshotId backedUp = stored(cluster, nodes).get(0);
-        Bytes firstPiece = backedUp.encode(new ByteWriter(160).u32(1)).u32(0).toBytes();
-        cluster.await(nodes.operation(1, NodeOperations.SNAPSHOT_PIECE, firstPiece, CrowdedCluster.LONG));
+        Map<String, String> onlyOnRequest = Map.of(
+                "snapshot.every-commands", "100000", "snapshot.every-bytes", "64MiB", "pbft.checkpoint-interval", "64");
+        script = ScriptedChanges.withGroups(ScriptedChanges.plan(protocol, 4, onlyOnRequest), 1);
+        script.run.clients.forEach(each -> each.rest(true));
+        client = script.run.clients.get(0).client();
+        saveNew();
+        SnapshotId backedUp = stored().get(0);
+        ask(
+                NodeOperations.SNAPSHOT_PIECE,
+                backedUp.encode(new ByteWriter(160).u32(0)).u32(0));
 
-        saveNew(cluster, nodes);
-        saveNew(cluster, nodes);
-        assertThat(stored(cluster, nodes)).contains(backedUp);
+        assertThat(purge(Long.MAX_VALUE)).isEqualTo(PurgeState.BEHIND);
+        assertThat(purge(backedUp.index())).isEqualTo(PurgeState.DONE);
+        saveNew();
+        saveNew();
+        assertThat(stored()).contains(backedUp);
 
-        cluster.pass(60_000);
-        assertThat(stored(cluster, nodes)).doesNotContain(backedUp);
+        script.pass(35_000);
+        assertThat(stored()).doesNotContain(backedUp);
     }
 
-    private static void saveNew(CrowdedCluster cluster, Administration nodes) {
-        cluster.await(cluster.submit(1, "write"));
-        cluster.pass(1_000);
-        cluster.members.stream()
-                .map(member -> nodes.saveSnapshot(member.number, CrowdedCluster.LONG))
+    private void saveNew() {
+        script.await(client.openSession(Duration.ofHours(1), ScriptedChanges.TIMEOUT));
+        script.pass(500);
+        client.nodes().stream()
+                .map(node -> Administration.through(client).saveSnapshot(node, ScriptedChanges.TIMEOUT))
                 .toList()
-                .forEach(cluster::await);
+                .forEach(script::await);
     }
 
-    private static List<SnapshotId> stored(CrowdedCluster cluster, Administration nodes) throws MalformedException {
-        Bytes question = new ByteWriter(20).u32(1).raw(Bytes.wrap(new byte[16])).toBytes();
-        Bytes answer = cluster.await(nodes.operation(1, NodeOperations.SNAPSHOTS, question, CrowdedCluster.LONG));
+    private PurgeState purge(long index) {
+        return PurgeState.decode(
+                        ask(NodeOperations.PURGE, new ByteWriter(12).u32(0).u64(index)))
+                .orElseThrow();
+    }
+
+    private List<SnapshotId> stored() throws MalformedException {
+        Bytes answer = ask(NodeOperations.SNAPSHOTS, new ByteWriter(20).u32(0).raw(Bytes.wrap(new byte[16])));
         return ByteReader.all(answer, StoredSnapshots::decode).snapshots().stream()
                 .map(StoredSnapshots.Stored::id)
                 .toList();
+    }
+
+    private Bytes ask(int operation, ByteWriter question) {
+        return script.await(
+                Administration.through(client).operation(1, operation, question.toBytes(), ScriptedChanges.TIMEOUT));
     }
 }

@@ -23,6 +23,9 @@ import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import io.concordat.storage.internal.store.StoreDirectory;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -57,6 +60,8 @@ class DiskToolsTest {
     private final CompletableFuture<String> failure = new CompletableFuture<>();
     private List<Supplier<StateMachine>> versions = List.of(Concordat.onDisk(NoteBook::new));
 
+    private int basePort;
+
     @AfterEach
     void stop() {
         members.values().forEach(Node::close);
@@ -65,7 +70,7 @@ class DiskToolsTest {
 
     @Test
     void readingToolsShowAndCheckTheStoreAndChangeNoByte() throws Exception {
-        init("raft --nodes 1 --set log.history=64MiB");
+        init("raft --nodes 1 --set log.history=64MiB --set http.enabled=true");
         write("fill=500", "k=first");
         operator("backup ./b");
         write("k=second");
@@ -77,6 +82,7 @@ class DiskToolsTest {
                         .get("storeBytes"))
                 .isBetween(500 * 36L, 500 * 100L);
         assertThat(operator("status --group main -o json").out()).doesNotContain("storeBytes");
+        eventually("the store has its gauges", () -> gauge("store_bytes") > 500 * 36 && gauge("store_spare_bytes") > 0);
         String old = "inspect state ./c/node-1 --key k --at " + second + CODE;
         eventually(
                 "the history has the command",
@@ -148,7 +154,7 @@ class DiskToolsTest {
     }
 
     @Test
-    void verifyRefusesEntriesThatDoNotGiveTheDigestAndAMissingCheckpoint() throws Exception {
+    void verifyRefusesAnAlteredStoreInABackupOrAfterARestore() throws Exception {
         init("raft --nodes 1");
         writeAndDropTheLog();
         operator("backup ./b");
@@ -168,6 +174,13 @@ class DiskToolsTest {
             Files.write(file, altered(file));
         }
         assertThat(run("verify ./again/node-1").exits(7).err()).contains("restored-*");
+    }
+
+    @Test
+    void verifyRefusesACheckpointThatIsAlteredOrMissing() throws Exception {
+        init("raft --nodes 1");
+        writeAndDropTheLog();
+        stop();
 
         List<Path> checkpoints = Volume.list(home.resolve("c/node-1/data/stores/notes/checkpoints"));
         Path newest = checkpoints.get(checkpoints.size() - 1);
@@ -317,7 +330,8 @@ class DiskToolsTest {
     }
 
     private void init(String protocol) throws StartRefused {
-        ok("init ./c --group notes --protocol " + protocol + " --base-port " + PortAllocator.freeRun(40));
+        basePort = PortAllocator.freeRun(40);
+        ok("init ./c --group notes --protocol " + protocol + " --base-port " + basePort);
         for (int node = 1; Files.exists(home.resolve("c/node-" + node)); node++) {
             start(node);
         }
@@ -335,6 +349,20 @@ class DiskToolsTest {
 
     private void write(String... commands) {
         Stream.of(commands).forEach(command -> NoteBook.write(members.get(1), command));
+    }
+
+    private double gauge(String name) {
+        try (InputStream in = URI.create("http://127.0.0.1:" + (basePort + 2) + "/metrics")
+                .toURL()
+                .openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith("concordat_" + name + "{group=\"notes\""))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                    .sum();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private long lastIndex() {
