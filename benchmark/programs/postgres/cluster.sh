@@ -1,4 +1,4 @@
-# Finds an installed PostgreSQL, and prepares a primary and two standbys for one run. ../../run reads this file.
+# Finds an installed PostgreSQL, and prepares its servers for one run. ../../run reads this file.
 
 # find_postgres: prints the directory of the server's programs. Debian and Red Hat keep them off the PATH.
 find_postgres() {
@@ -48,9 +48,15 @@ prepare_postgres() (
   cat >> node-0/postgresql.conf <<END
 listen_addresses = '127.0.0.1'
 unix_socket_directories = ''
+max_wal_size = 4GB
+END
+  if [ "$SUITE" = large ]; then
+    printf '%s\n' 'shared_buffers = 256MB' 'wal_level = minimal' 'max_wal_senders = 0' >> node-0/postgresql.conf
+    return
+  fi
+  cat >> node-0/postgresql.conf <<END
 synchronous_standby_names = 'ANY 1 (*)'
 shared_buffers = 512MB
-max_wal_size = 4GB
 wal_keep_size = 1GB
 wal_receiver_status_interval = 1s
 END

@@ -18,6 +18,10 @@ public enum Operation {
     GROUP_WRITE,
     /** A program books a payment. */
     TRANSFER,
+    /** As {@link #TRANSFER}, while a backlog of request ids expires. */
+    EXPIRING_TRANSFER,
+    /** As {@link #TRANSFER}, at random times, while one long query follows the other. */
+    TRANSFER_BESIDE_QUERY,
     /** A thread acquires and releases a lock of its own. */
     LOCK,
     /** All threads acquire and release the same lock. */
@@ -30,6 +34,6 @@ public enum Operation {
 
     /** Whether calls begin at a given rate, without waiting for earlier replies. */
     public boolean arrives() {
-        return this == ARRIVING_WRITE || this == ARRIVING_READ;
+        return this == ARRIVING_WRITE || this == ARRIVING_READ || this == TRANSFER_BESIDE_QUERY;
     }
 }

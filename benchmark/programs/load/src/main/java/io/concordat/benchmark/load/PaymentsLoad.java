@@ -46,7 +46,7 @@ public final class PaymentsLoad implements Workload {
     }
 
     private Transfer next() {
-        Transfer transfer = Transfer.random();
+        Transfer transfer = Transfer.random(0, Transfer.ACCOUNTS);
         sent.accumulateAndGet(Tally.of(transfer), Tally::plus);
         unanswered.add(transfer);
         return transfer;

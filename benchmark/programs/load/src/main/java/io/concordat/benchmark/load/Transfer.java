@@ -9,12 +9,12 @@ public record Transfer(UUID id, String from, String to, long cents, String purpo
 
     private static final String PREFIX = "account-";
 
-    static Transfer random() {
+    static Transfer random(int firstAccount, int accounts) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         return new Transfer(
                 new UUID(random.nextLong(), random.nextLong()),
-                account(random.nextInt(ACCOUNTS)),
-                account(random.nextInt(ACCOUNTS)),
+                account(firstAccount + random.nextInt(accounts)),
+                account(firstAccount + random.nextInt(accounts)),
                 random.nextInt(1, 10_000),
                 "rent");
     }

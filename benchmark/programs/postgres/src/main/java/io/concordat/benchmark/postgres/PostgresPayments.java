@@ -18,8 +18,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /** The callers and the relay of PostgreSQL. Arguments: the port of the primary, and the file with the password. */
 public final class PostgresPayments implements Bank {
@@ -27,24 +25,17 @@ public final class PostgresPayments implements Bank {
     private static final int BATCHING_SESSIONS = 8;
 
     private static final int TRANSFERS_PER_TRANSACTION = 32;
-    private static final int RELAY_PAUSE_MILLIS = 250;
 
     private record Waiting(Transfer transfer, CompletableFuture<Long> reply) {}
 
-    private interface Step {
+    interface Step {
         void run(Session session) throws SQLException, InterruptedException;
     }
 
     private final Session admin;
     private final List<Session> callers = new ArrayList<>();
     private final BlockingQueue<Waiting> waiting = new LinkedBlockingQueue<>();
-
-    /** Wakes the relay, which would otherwise poll during the turns of other systems. */
-    private final Semaphore commits = new Semaphore(0);
-
-    // Only the relay writes these two.
-    private volatile boolean delivering;
-    private volatile Tally delivered = Tally.NONE;
+    private final Relay relay = new Relay();
 
     private PostgresPayments(Session admin) {
         this.admin = admin;
@@ -62,13 +53,13 @@ public final class PostgresPayments implements Bank {
             for (int i = 0; i < BATCHING_SESSIONS; i++) {
                 repeat(connect.call(), bank::bookWaiting);
             }
-            repeat(connect.call(), bank::relay);
+            repeat(connect.call(), bank.relay::deliver);
             return bank;
         });
     }
 
     /** Nothing here should fail, so a failure ends the process, and PostgreSQL drops out. */
-    private static void repeat(Session session, Step step) {
+    static void repeat(Session session, Step step) {
         Runnable loop = () -> {
             try {
                 while (true) {
@@ -82,10 +73,14 @@ public final class PostgresPayments implements Bank {
         new Thread(loop).start();
     }
 
-    private void createTables() throws IOException, SQLException {
-        try (InputStream sql = Objects.requireNonNull(getClass().getResourceAsStream("/payments.sql"))) {
-            admin.execute(new String(sql.readAllBytes(), StandardCharsets.UTF_8));
+    static String script(String resource) throws IOException {
+        try (InputStream sql = Objects.requireNonNull(PostgresPayments.class.getResourceAsStream(resource))) {
+            return new String(sql.readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    private void createTables() throws IOException, SQLException {
+        admin.execute(script("/payments.sql"));
         // The first transfer comes before the order to fill, and needs its accounts.
         openAccounts();
     }
@@ -99,9 +94,8 @@ public final class PostgresPayments implements Bank {
 
     @Override
     public long book(int caller, Transfer transfer) throws SQLException {
-        Object[] values = {transfer.id(), transfer.from(), transfer.to(), transfer.cents(), transfer.purpose()};
-        long number = callers.get(caller).number("select transfer(?, ?, ?, ?, ?)", values);
-        commits.release();
+        long number = callers.get(caller).book(transfer);
+        relay.wake();
         return number;
     }
 
@@ -123,26 +117,16 @@ public final class PostgresPayments implements Bank {
                 transfers.stream().map(Transfer::to).toArray(String[]::new),
                 transfers.stream().mapToLong(Transfer::cents).toArray(),
                 transfers.stream().map(Transfer::purpose).toArray(String[]::new));
-        commits.release();
+        relay.wake();
         for (int i = 0; i < batch.size(); i++) {
             batch.get(i).reply().complete(numbers.get(i));
         }
     }
 
-    private void relay(Session session) throws SQLException, InterruptedException {
-        commits.acquire();
-        TimeUnit.MILLISECONDS.sleep(RELAY_PAUSE_MILLIS);
-        commits.drainPermits();
-        delivering = true;
-        Tally before = delivered;
-        delivered = before.plus(session.tally("delete from outbox returning *"));
-        delivering = false;
-    }
-
     @Override
     public boolean hasCaughtUp() throws SQLException {
         return admin.number("select count(*) from outbox") == 0
-                && !delivering
+                && !relay.isDelivering()
                 && admin.number("select count(*) from pg_stat_replication"
                                 + " where sync_state = 'quorum' and replay_lsn >= pg_current_wal_flush_lsn()")
                         == 2;
@@ -150,7 +134,7 @@ public final class PostgresPayments implements Bank {
 
     @Override
     public Tally delivered() {
-        return delivered;
+        return relay.delivered();
     }
 
     @Override

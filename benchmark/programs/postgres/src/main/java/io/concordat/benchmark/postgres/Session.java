@@ -28,6 +28,11 @@ final class Session {
         }
     }
 
+    long book(Transfer transfer) throws SQLException {
+        Object[] values = {transfer.id(), transfer.from(), transfer.to(), transfer.cents(), transfer.purpose()};
+        return number("select transfer(?, ?, ?, ?, ?)", values);
+    }
+
     long number(String sql, Object... parameters) throws SQLException {
         return numbers(sql, parameters).get(0);
     }

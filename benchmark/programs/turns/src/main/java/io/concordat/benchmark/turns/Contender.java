@@ -1,6 +1,5 @@
 package io.concordat.benchmark.turns;
 
-import io.concordat.benchmark.load.Operation;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -13,6 +12,8 @@ enum Contender {
     UNSIGNED_SEGMENTS("Concordat, unsigned, segments", Family.CONCORDAT),
     PBFT("Concordat, PBFT", Family.CONCORDAT),
     LONG_QUEUE("Concordat, 200,000 queued", Family.CONCORDAT),
+    NO_READERS("Concordat without readers", Family.YARDSTICK),
+    HEAP("Concordat in the heap", Family.CONCORDAT),
     OLD("old release", Family.YARDSTICK),
     OLD_PBFT("old release, PBFT", Family.YARDSTICK),
     FLOOR("floor", Family.YARDSTICK),
@@ -43,13 +44,18 @@ enum Contender {
         return switch (this) {
             case DEFAULT, SEGMENTS, INSECURE, UNSIGNED, UNSIGNED_SEGMENTS, LONG_QUEUE, OLD -> 30;
             case PBFT, OLD_PBFT -> 40;
-            case FLOOR, JGROUPS, JGROUPS_TLS, RATIS, JRAFT, ETCD, POSTGRES, ZOOKEEPER -> 10;
+            case NO_READERS, HEAP, FLOOR, JGROUPS, JGROUPS_TLS, RATIS, JRAFT, ETCD, POSTGRES, ZOOKEEPER -> 10;
         };
     }
 
-    /** The program of a peer would read its own hash map, which measures nothing of its library. */
     boolean isMeasuredAt(Point point) {
-        return point.operation() != Operation.LOCAL_READ || family == Family.CONCORDAT;
+        return switch (point.operation()) {
+            // The program of a peer would read its own hash map, which measures nothing of its library.
+            case LOCAL_READ -> family == Family.CONCORDAT;
+            case TRANSFER_BESIDE_QUERY -> this != POSTGRES;
+            case EXPIRING_TRANSFER -> this != POSTGRES && this != HEAP;
+            default -> this != HEAP;
+        };
     }
 
     /** Its name in {@code --systems}. */

@@ -3,19 +3,18 @@ package io.concordat.benchmark.turns;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Slows down the syncs and packets of all processes of a run. */
+/** Slows down the syncs, reads and packets of all processes of a run. */
 final class DelaySwitch {
-    /** For so long, a sender of Concordat takes a path that has become slower for a queue. */
-    static final Duration ADAPTATION = Duration.ofSeconds(30);
-
     private @Nullable Process wire;
 
-    /** Returns after the {@link #ADAPTATION}. The round trip may only grow from call to call. */
+    /** Returns after the {@link Delays#adaptation}. The round trip may only grow from call to call. */
     void set(Delays delays) throws IOException, InterruptedException {
         Files.writeString(Plan.path("delay-switch"), "");
+        if (delays.slowReads()) {
+            ColdFiles.mark(Plan.path("data"));
+        }
         if (delays.roundTripMillis() > 0) {
             if (wire == null) {
                 wire = new Children()
@@ -28,6 +27,6 @@ final class DelaySwitch {
                     .append(delays.roundTripMillis() + "\n")
                     .flush();
         }
-        Thread.sleep(ADAPTATION.toMillis());
+        Thread.sleep(delays.adaptation().toMillis());
     }
 }

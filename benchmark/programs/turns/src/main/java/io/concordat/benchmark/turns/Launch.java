@@ -30,6 +30,7 @@ final class Launch {
     private static final Path JDK = Path.of(System.getProperty("java.home"), "bin");
     private static final Pattern READY = Pattern.compile("^ready", Pattern.MULTILINE);
     private static final Duration LONGEST_START = Duration.ofMinutes(2);
+    private static final int ACCOUNTS_IN_HEAP = 100_000;
 
     /** Hessian, with which SOFAJRaft's RPC encodes requests, reads the fields of JDK classes. */
     private static final List<String> HESSIAN = Stream.of("lang", "lang.reflect", "math", "util", "util.concurrent")
@@ -66,10 +67,12 @@ final class Launch {
             requireFreePorts();
             Files.createDirectories(directory);
             List<Process> clients = List.of();
-            if (suite.embeds() && system != Contender.POSTGRES) {
-                ledgers();
-            } else {
+            if (!suite.embeds() || system == Contender.POSTGRES) {
                 clients = List.of(nodesAndClient());
+            } else if (suite == Suite.LARGE) {
+                loneMember();
+            } else {
+                ledgers();
             }
             RunningSystem running = RunningSystem.whenReady(system, children, nodes, clients);
             if (suite == Suite.GROUPS) {
@@ -99,7 +102,7 @@ final class Launch {
     private Process nodesAndClient() throws IOException, InterruptedException {
         String segments = "--set=log.store=segments";
         return switch (system) {
-            case DEFAULT, LONG_QUEUE -> concordat("program");
+            case DEFAULT, LONG_QUEUE, NO_READERS, HEAP -> concordat("program");
             case SEGMENTS -> concordat("program", segments);
             case INSECURE -> concordat("program", segments, "--insecure");
             case UNSIGNED -> concordat("program", "--set=signatures=false");
@@ -139,6 +142,21 @@ final class Launch {
         }
     }
 
+    private void loneMember() throws IOException, InterruptedException {
+        Path home = directory.resolve("node-0");
+        if (system != Contender.HEAP) {
+            FilledStore.copyTo(home, original -> finish(largeProgram("fill", original), "fill"));
+        }
+        nodes.add(children.start(largeProgram(system.option(), home).redirectError(log("node-0"))));
+    }
+
+    private ProcessBuilder largeProgram(String name, Path home) throws IOException {
+        String classPath = Plan.text("library") + File.pathSeparator + classPath("ledger");
+        return command(
+                java(List.of("-Xmx1g"), classPath, "ledger.ConcordatLarge"),
+                List.of(name, home.toString(), Plan.text("base-port"), Long.toString(plan.oldIds())));
+    }
+
     /** The members form their cluster from a list of peers and a secret, as in the project's README. */
     private void raftLedgers(String library, String... settings) throws IOException {
         byte[] random = new byte[32];
@@ -170,11 +188,7 @@ final class Launch {
 
     /** All classes of Concordat and of its dependencies come from the class path in the property {@code library}. */
     private void concordatLedger(String library, int member, List<String> arguments) throws IOException {
-        ledger(
-                Plan.text(library) + File.pathSeparator + classPath("ledger"),
-                "ledger.Concordat",
-                member,
-                arguments);
+        ledger(Plan.text(library) + File.pathSeparator + classPath("ledger"), "ledger.Concordat", member, arguments);
     }
 
     private Process ledger(String classPath, String prefix, int member, List<String> arguments) throws IOException {
@@ -290,7 +304,8 @@ final class Launch {
     /** Starts the servers that {@code postgres/cluster.sh} has prepared. The first is the primary. */
     private Process postgres() throws IOException {
         String primary = "host=" + Loopback.HOST + " port=" + port + " user=benchmark passfile=../passfile";
-        for (int member = 0; member < 3; member++) {
+        int servers = suite == Suite.LARGE ? 1 : 3;
+        for (int member = 0; member < servers; member++) {
             ProcessBuilder builder = command(
                     Plan.words("as-postgres"),
                     List.of(
@@ -303,7 +318,8 @@ final class Launch {
             builder.environment().keySet().removeIf(name -> name.startsWith("PG"));
             children.quitBeforeKilling(node(builder, member));
         }
-        return client(classPath("postgres"), "postgres.PostgresPayments", withPort(List.of("password")));
+        String main = suite == Suite.LARGE ? "postgres.PostgresLarge" : "postgres.PostgresPayments";
+        return client(classPath("postgres"), main, withPort(List.of("password")));
     }
 
     private Process member(String classPath, String main, int member, List<String> more) throws IOException {
@@ -343,6 +359,10 @@ final class Launch {
         if (system == Contender.JRAFT) {
             words.addAll(HESSIAN);
             words.addAll(BOLT);
+        }
+        if (suite == Suite.LARGE) {
+            words.add(
+                    "-Dbenchmark.accounts=" + (system == Contender.HEAP ? ACCOUNTS_IN_HEAP : Plan.number("accounts")));
         }
         if (!suite.embeds()) {
             words.add("-Dio.netty.jfr.enabled=false");

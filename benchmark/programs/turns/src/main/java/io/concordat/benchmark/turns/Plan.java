@@ -27,6 +27,9 @@ record Plan(
         Duration limit) {
     private static final Duration UNLIMITED = Duration.ofDays(365);
 
+    /** More than a member can remove while its reads are delayed. */
+    private static final int OLD_IDS_PER_SECOND = 70_000;
+
     static Plan ofProperties() {
         Suite suite = Suite.ofOption(text("suite"));
         return new Plan(
@@ -35,14 +38,18 @@ record Plan(
                 pointsOf(suite),
                 number("warm-ups"),
                 number("passes"),
-                list("round-trip").stream()
-                        .map(Integer::parseInt)
-                        .sorted()
-                        .map(roundTrip -> new Delays(number("sync-delay"), roundTrip))
-                        .filter(delays -> !delays.equals(Delays.NONE))
-                        .toList(),
+                text("read-delay").equals("yes") ? List.of(Delays.SLOW_READS) : pathDelays(),
                 Duration.ofMillis(Math.round(1_000 * Double.parseDouble(text("seconds")))),
                 text("limit").isEmpty() ? UNLIMITED : Duration.ofSeconds(number("limit")));
+    }
+
+    private static List<Delays> pathDelays() {
+        return list("round-trip").stream()
+                .map(Integer::parseInt)
+                .sorted()
+                .map(roundTrip -> new Delays(number("sync-delay"), roundTrip, false))
+                .filter(delays -> !delays.equals(Delays.NONE))
+                .toList();
     }
 
     private static List<Point> pointsOf(Suite suite) {
@@ -69,6 +76,7 @@ record Plan(
                 List.of(
                         new Point(Operation.TRANSFER, Point.ALL_MEMBERS, Bank.CALLERS),
                         new Point(Operation.TRANSFER, Point.THE_LEADER, 1_024));
+            case LARGE -> list("points").stream().map(Plan::largePoint).toList();
             case GROUPS ->
                 List.of(
                         new Point(Operation.GROUP_WRITE, 1, 100),
@@ -94,9 +102,36 @@ record Plan(
         return points;
     }
 
+    private static Point largePoint(String name) {
+        return switch (name) {
+            case "transfers" -> new Point(Operation.TRANSFER, Point.ALL_MEMBERS, Bank.CALLERS);
+            case "expiry" -> new Point(Operation.EXPIRING_TRANSFER, Point.ALL_MEMBERS, Bank.CALLERS);
+            case "reads" -> new Point(Operation.READ, Point.ALL_MEMBERS, Bank.CALLERS);
+            case "query" -> new Point(Operation.TRANSFER_BESIDE_QUERY, Point.THE_LEADER, 500);
+            default -> throw new IllegalArgumentException("unknown point " + name);
+        };
+    }
+
+    /** The backlog of request ids that lasts for all turns in which ids expire. */
+    long oldIds() {
+        return points.stream()
+                .filter(point -> point.operation() == Operation.EXPIRING_TRANSFER)
+                .mapToLong(point -> passes * measured.plus(settling(point)).toMillis() * OLD_IDS_PER_SECOND / 1_000)
+                .sum();
+    }
+
+    /** Without a delay, a fast machine would soon use up the {@link #oldIds}. */
+    List<Point> undelayedPoints() {
+        return points.stream()
+                .filter(point -> point.operation() != Operation.EXPIRING_TRANSFER)
+                .toList();
+    }
+
     /** A few hundred calls a second warm nothing up. */
     List<Point> warmingPoints() {
-        return points.stream().filter(point -> !point.operation().arrives()).toList();
+        return undelayedPoints().stream()
+                .filter(point -> !point.operation().arrives())
+                .toList();
     }
 
     /** The points that are measured again with a slower disk or network. */
@@ -114,7 +149,7 @@ record Plan(
                     case REMOTE, EMBEDDED, LOCKS -> 200;
                     case GROUPS -> 500;
                     // The system of the previous turn may still be writing a snapshot.
-                    case QUEUE, ORDERS, DOCUMENTS -> 1_000;
+                    case QUEUE, ORDERS, DOCUMENTS, LARGE -> 1_000;
                     // The relay must be at work, and its first message waits for about a second.
                     case PAYMENTS -> 2_000;
                 };

@@ -40,6 +40,8 @@ record Point(Operation operation, int connections, int outstanding, Delays delay
             case LOCAL_READ -> count(connections == ALL_MEMBERS ? "locally reading thread" : "local read");
             case GROUP_WRITE -> connections + (connections == 1 ? " busy group" : " busy groups");
             case TRANSFER -> connections == ALL_MEMBERS ? count("caller") : number() + " outstanding";
+            case EXPIRING_TRANSFER -> count("caller") + " while ids expire";
+            case TRANSFER_BESIDE_QUERY -> count("transfer") + " a second beside a query of 1 s";
             case LOCK -> connections == 1 ? count("thread") + " of one client" : connections + " clients";
             case CONTENDED_LOCK -> connections + " clients, one lock";
         };

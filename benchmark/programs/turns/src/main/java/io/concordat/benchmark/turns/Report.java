@@ -111,6 +111,9 @@ public final class Report {
     }
 
     private void latency(Point point, String system, String rate) {
+        if (results.of(system, point).isEmpty()) {
+            return;
+        }
         cells(
                 point.label(),
                 system,

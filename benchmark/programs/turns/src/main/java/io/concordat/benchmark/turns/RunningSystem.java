@@ -62,7 +62,7 @@ final class RunningSystem {
      * @param othersCpu the nanoseconds of CPU that the other systems have used so far
      */
     ObjectNode turn(Point point, Plan plan, LongSupplier othersCpu) throws IOException, InterruptedException {
-        if (plan.suite() != Suite.PAYMENTS) {
+        if (plan.suite() != Suite.PAYMENTS && plan.suite() != Suite.LARGE) {
             return load(point, plan, othersCpu);
         }
         // From idle to idle, so that the CPU time includes the backlog of the relay and the replicas.
@@ -90,7 +90,8 @@ final class RunningSystem {
         long began = System.nanoTime();
         for (Loader loader : active) {
             loader.order("turn " + point.operation() + " " + point.connections() + " " + outstanding + " "
-                    + plan.settling(point).toMillis() + " " + plan.measuredAt(point).toMillis());
+                    + plan.settling(point).toMillis() + " "
+                    + plan.measuredAt(point).toMillis());
         }
         for (Loader loader : active) {
             loader.await("begun");

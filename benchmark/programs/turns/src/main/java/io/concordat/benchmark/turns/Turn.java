@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.concordat.benchmark.load.Connection;
 import io.concordat.benchmark.load.Operation;
+import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -34,6 +35,7 @@ record Turn(
                 .put("outstanding", point.outstanding())
                 .put("syncDelayMillis", point.delays().syncMillis())
                 .put("roundTripMillis", point.delays().roundTripMillis())
+                .put("slowReads", point.delays().slowReads())
                 .put("payloadBytes", point.operation() == Operation.COMMAND ? Connection.PAYLOAD_BYTES : 0)
                 .put("seconds", seconds)
                 .put("completed", micros.getTotalCount())
@@ -46,6 +48,18 @@ record Turn(
         return line;
     }
 
+    String summary() {
+        return String.format(
+                Locale.ROOT,
+                "%s: %s: %,.0f/s, p99 %,.1f ms, CPU %,.0f us, %d failed",
+                point.label(),
+                system,
+                rate,
+                p99Micros / 1_000,
+                nodesMicros + clientMicros,
+                failed);
+    }
+
     static Turn of(JsonNode json) {
         return new Turn(
                 json.required("system").asText(),
@@ -55,9 +69,11 @@ record Turn(
                         json.required("outstanding").asInt(),
                         new Delays(
                                 json.path("syncDelayMillis").asInt(),
-                                json.path("roundTripMillis").asInt())),
+                                json.path("roundTripMillis").asInt(),
+                                json.path("slowReads").asBoolean())),
                 json.required("opsPerSecond").asDouble(),
-                json.path("delivered").asDouble(Double.NaN) / json.path("seconds").asDouble(),
+                json.path("delivered").asDouble(Double.NaN)
+                        / json.path("seconds").asDouble(),
                 json.required("latencyMicros").path("p50").asDouble(Double.NaN),
                 json.required("latencyMicros").required("p99").asDouble(),
                 json.path("serverCpuMicrosPerOp").asDouble(Double.NaN),

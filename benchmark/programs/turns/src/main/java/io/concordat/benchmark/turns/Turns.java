@@ -76,11 +76,11 @@ public final class Turns {
         plan.systems().forEach(system -> first.withArray("systems").add(system.label));
         write(first);
         start();
-        List<Point> points = plan.points();
+        List<Point> points = plan.undelayedPoints();
         Deque<Delays> later = new ArrayDeque<>(plan.delays());
         // If the time does not suffice, the warm-up is cut first, but it keeps half of the time.
         long half = nanosLeft() / 2;
-        for (int pass = 1; pass <= plan.warmUps(); pass++) {
+        for (int pass = 1; pass <= plan.warmUps() && !plan.warmingPoints().isEmpty(); pass++) {
             long needed = pauseNanos(later) + nanosFor(plan.passes() * (points.size() + pointsOf(later)));
             if (!fits(points, Math.min(half, needed))) {
                 break;
@@ -115,6 +115,9 @@ public final class Turns {
     /** Leaves the points of the {@code later} delays an equal share of the time. */
     private void measure(Delays delays, List<Point> points, Deque<Delays> later)
             throws IOException, InterruptedException {
+        if (points.isEmpty()) {
+            return;
+        }
         long share = (nanosLeft() - pauseNanos(later)) / (points.size() + pointsOf(later));
         long reservedNanos = pauseNanos(later) + share * pointsOf(later);
         for (int pass = 1; pass <= plan.passes() && (pass == 1 || fits(points, reservedNanos)); pass++) {
@@ -127,7 +130,7 @@ public final class Turns {
     }
 
     private static long pauseNanos(Deque<Delays> later) {
-        return later.size() * DelaySwitch.ADAPTATION.toNanos();
+        return later.stream().mapToLong(delays -> delays.adaptation().toNanos()).sum();
     }
 
     /** Whether another pass leaves the time that is reserved for later ones. */
@@ -174,7 +177,7 @@ public final class Turns {
             for (RunningSystem running : shuffled) {
                 turn(running, point, warmUp);
             }
-            if (point.operation().arrives()) {
+            if (point.operation().arrives() && plan.suite() != Suite.LARGE) {
                 Duration time = plan.measuredAt(point);
                 Histogram micros = LatencyLimit.measure(point, time);
                 write(Turn.line(LatencyLimit.LABEL, point, micros, time.toMillis() / 1e3)
@@ -194,6 +197,7 @@ public final class Turns {
             droppedOut(running.system, e);
             return;
         }
+        System.err.println("  " + Turn.of(result).summary());
         flawed |= !warmUp && Turn.of(result).failed() > 0;
         write(result.put("warmUp", warmUp));
     }
