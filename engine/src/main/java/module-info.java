@@ -37,4 +37,6 @@ module io.concordat.engine {
             io.concordat.node,
             io.concordat.simulation,
             io.concordat.storage;
+    exports io.concordat.engine.internal.usage to
+            io.concordat.node;
 }

@@ -42,6 +42,7 @@ public final class SortedStateMap<K, V> {
             throw new IllegalArgumentException("a map's name has 1 to 127 bytes, not '" + name + "'");
         }
         if (this.state instanceof WatchedState watched) {
+            watched.named("", name);
             watched.mapOpened(name, keys, values);
         }
         if (this.state instanceof ReadableState inTest) {

@@ -29,6 +29,7 @@ public final class StateTimers {
         // Maps begin with the plain length of their name.
         KeyedState own = state.scoped(Bytes.concat(Bytes.wrap(new byte[] {(byte) (128 + prefix.length())}), prefix));
         this.name = name;
+        WatchedState.withName(own, "timers", name);
         this.deadlines = own.scoped(Bytes.utf8("k"));
         this.queue = own.scoped(Bytes.utf8("t"));
     }

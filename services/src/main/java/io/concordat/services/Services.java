@@ -113,7 +113,12 @@ public final class Services implements StateMachine {
 
     @Override
     public void open(KeyedState state) {
-        mounted.forEach((prefix, machine) -> machine.open(WatchedState.of(machine, state.scoped(prefix))));
+        mounted.forEach((prefix, machine) -> {
+            // The name of a service is never data, so it counts as a constant.
+            KeyedState own = WatchedState.withName(
+                    state.scoped(prefix), "service", name(prefix).intern());
+            machine.open(WatchedState.of(machine, own));
+        });
     }
 
     /** The services by name, each with its version. */

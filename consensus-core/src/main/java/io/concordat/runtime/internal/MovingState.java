@@ -138,6 +138,11 @@ final class MovingState implements KeyedState, PlacedState, WatchedState, Readab
     }
 
     @Override
+    public void named(String kind, String name) {
+        WatchedState.withName(heap, kind, name);
+    }
+
+    @Override
     public void misused(String mistake) {
         if (heap instanceof WatchedState watched) {
             watched.misused(mistake);

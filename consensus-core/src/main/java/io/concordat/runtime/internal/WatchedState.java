@@ -22,6 +22,16 @@ public interface WatchedState {
     /** This state for a mounted service, which has a version of its own. */
     KeyedState ownedBy(StateMachine service);
 
+    /** All keys of this scope belong to one map, or to a part of another {@code kind}, whose size is a metric. */
+    default void named(String kind, String name) {}
+
+    static KeyedState withName(KeyedState scope, String kind, String name) {
+        if (scope instanceof WatchedState watched) {
+            watched.named(kind, name);
+        }
+        return scope;
+    }
+
     static KeyedState of(StateMachine service, KeyedState state) {
         return state instanceof WatchedState watched ? watched.ownedBy(service) : state;
     }

@@ -47,6 +47,11 @@ final class RecordingState implements KeyedState, PlacedState, ReadableState, Wa
     }
 
     @Override
+    public void named(String kind, String name) {
+        WatchedState.withName(state, kind, name);
+    }
+
+    @Override
     public void misused(String mistake) {
         if (state instanceof WatchedState watched) {
             watched.misused(mistake);

@@ -1,5 +1,7 @@
 package io.concordat.engine.internal.usage;
 
+import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
 /** One group's part of the {@link NodeUsage}, over all its epochs. Thread-safe. */
@@ -8,6 +10,9 @@ public final class GroupUsage {
     final String name;
     final String machine;
     final LongAdder executingNanos = new LongAdder();
+
+    private volatile MapSizes maps = MapSizes.NONE;
+    private volatile Map<String, Long> diskBytes = Map.of();
 
     GroupUsage(CallTable calls, String name, String machine) {
         this.calls = calls;
@@ -18,5 +23,23 @@ public final class GroupUsage {
     /** The applying loop was busy for so long. */
     public void worked(long nanos) {
         executingNanos.add(nanos);
+    }
+
+    public void counted(MapSizes present) {
+        maps = present;
+    }
+
+    Map<String, Long> heapEntries() {
+        return maps.heapEntries();
+    }
+
+    /** May wait for the disk. */
+    Map<String, Long> diskBytes() {
+        try {
+            diskBytes = maps.diskBytes();
+        } catch (UncheckedIOException closed) {
+            // A snapshot is replacing the store, so the last estimate stays.
+        }
+        return diskBytes;
     }
 }

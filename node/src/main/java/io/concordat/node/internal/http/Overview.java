@@ -69,6 +69,7 @@ record Overview(
         redundancy(ofGroup).spareVoters().ifPresent(spare -> group.put("spareVoters", spare));
         group.put("stateBytes", own.getStateBytes());
         group.put("stateLimitBytes", own.getStateLimitBytes());
+        group.put("storeBytes", own.getStoreBytes());
         group.put("firstIndex", own.getFirstIndex());
         group.put("lastIndex", own.getLastIndex());
         group.put("snapshotIndex", own.getSnapshotIndex());

@@ -34,6 +34,7 @@ final class StatusPage implements AutoCloseable {
     private final ScheduledExecutorService worker =
             Executors.newSingleThreadScheduledExecutor(task -> threads.create("concordat-status-page", task));
     private final MemberPoll poll;
+    private final RecentUsage usage;
     private final Map<String, LoadHistory> histories = new ConcurrentHashMap<>();
     private volatile DiskSpace disk;
 
@@ -41,6 +42,7 @@ final class StatusPage implements AutoCloseable {
         this.node = node;
         this.measure = measure;
         this.poll = new MemberPoll(node, worker);
+        this.usage = new RecentUsage(node.usage, System.nanoTime());
         this.disk = measure.get();
     }
 
@@ -74,8 +76,11 @@ final class StatusPage implements AutoCloseable {
     private String overview() {
         poll.refresh();
         List<MemberReport> all = poll.reports();
-        return Json.of(new Overview(node.id(), node.configuration(), all.isEmpty() ? poll.own() : all, histories, disk)
-                .toJson(System.nanoTime()));
+        List<MemberReport> shown = all.isEmpty() ? poll.own() : all;
+        long now = System.nanoTime();
+        Map<String, Object> json = new Overview(node.id(), node.configuration(), shown, histories, disk).toJson(now);
+        json.put("usage", usage.toJson(now));
+        return Json.of(json);
     }
 
     private void sample() {
@@ -90,6 +95,7 @@ final class StatusPage implements AutoCloseable {
                 }
                 histories.computeIfAbsent(group, name -> new LoadHistory()).add(System.nanoTime(), own, others);
             });
+            usage.sample(System.nanoTime());
             disk = measure.get();
         } catch (RuntimeException e) {
             LOG.debug("The plots of the status page lack a sample.", e);

@@ -18,6 +18,7 @@ import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.MachineFailure;
+import io.concordat.engine.internal.usage.NodeUsage;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ConfigRefused;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class HostedNode implements Node, MemberIdentity {
     public final HostSetup setup;
     public final ReplicaHost host;
+    public final NodeUsage usage;
     public final MeterBindings meters;
 
     /** Close them first, while they can still use the node. */
@@ -69,7 +71,8 @@ public abstract class HostedNode implements Node, MemberIdentity {
         this.fixed = changes ? null : epochs.newest();
         this.setup = epochs.setup(epochs.newest());
         this.host = changes ? ReplicaHost.start(setup, epochs) : ReplicaHost.start(setup);
-        this.meters = new MeterBindings(setup, host, epochs.gauges());
+        this.usage = epochs.usage;
+        this.meters = new MeterBindings(setup, host, usage, epochs.gauges());
         this.jobs = new LeaderJobs(host, this::configuration);
     }
 

@@ -19,6 +19,7 @@ import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.internal.epoch.EpochHost;
+import io.concordat.engine.internal.usage.NodeUsage;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;
@@ -59,6 +60,7 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     private static final List<String> BUILT_IN_SERVICES = List.of("counter", "lock", "limiter", "etcd");
 
     public final LastingParts parts;
+    final NodeUsage usage = new NodeUsage();
     private final Configuration first;
     private final ProcessFacts facts;
     private final ChangeFeed firstFeed;
@@ -79,7 +81,7 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
         this.parts = parts;
         this.first = first;
         this.known = known;
-        this.facts = new ProcessFacts(tls, parts, () -> spareHeap);
+        this.facts = new ProcessFacts(tls, parts, () -> spareHeap, usage);
         this.firstFeed = new ChangeFeed(ConfigKeys.bytes(parts.own(), "changes.kept-bytes"));
     }
 

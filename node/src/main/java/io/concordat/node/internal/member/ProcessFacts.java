@@ -2,6 +2,7 @@ package io.concordat.node.internal.member;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.usage.NodeUsage;
 import io.concordat.net.NettyTransport;
 import io.concordat.runtime.internal.CertificateFacts;
 import io.concordat.transport.wire.CertificateWire.CertificateStatus;
@@ -11,8 +12,8 @@ import java.util.SortedMap;
 import java.util.function.LongSupplier;
 
 /** What the status reports of the process around a node. */
-record ProcessFacts(boolean tls, LastingParts parts, LongSupplier spareHeap)
-        implements HostSetup.NodeFacts, CertificateFacts {
+record ProcessFacts(boolean tls, LastingParts parts, LongSupplier spareHeap, NodeUsage usage)
+        implements HostSetup.NodeFacts, CertificateFacts, NodeUsage.Facts {
     @Override
     public Optional<CertificateStatus> certificates() {
         return parts.transport() instanceof NettyTransport network

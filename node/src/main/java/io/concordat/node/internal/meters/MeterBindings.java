@@ -2,6 +2,7 @@ package io.concordat.node.internal.meters;
 
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
+import io.concordat.engine.internal.usage.NodeUsage;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.LinkedHashMap;
@@ -14,17 +15,21 @@ import org.slf4j.LoggerFactory;
 public final class MeterBindings {
     private static final Logger LOG = LoggerFactory.getLogger(MeterBindings.class);
     private static final long REFRESH_NANOS = 500_000_000;
+    private static final int REFRESHES_PER_MAP_SIZES = 10;
 
     private final HostSetup setup;
     private final ReplicaHost host;
+    private final NodeUsage usage;
     private final List<NodeGauge> gauges;
     private final Map<MeterRegistry, NodeMeters> bound = new LinkedHashMap<>();
     private boolean closed;
+    private long refreshes;
 
-    public MeterBindings(HostSetup setup, ReplicaHost host, List<NodeGauge> gauges) {
+    public MeterBindings(HostSetup setup, ReplicaHost host, NodeUsage usage, List<NodeGauge> gauges) {
         this.gauges = gauges;
         this.setup = setup;
         this.host = host;
+        this.usage = usage;
         host.onStop(this::close);
     }
 
@@ -33,7 +38,7 @@ public final class MeterBindings {
         if (closed || bound.containsKey(registry)) {
             return;
         }
-        bound.put(registry, new NodeMeters(setup, host, registry, gauges));
+        bound.put(registry, new NodeMeters(setup, host, usage, registry, gauges));
         if (bound.size() == 1) {
             // Registering runs the program's meter filters, which must not delay a replica.
             refresh(setup.runtime().newLoop("metrics"));
@@ -45,6 +50,9 @@ public final class MeterBindings {
             return;
         }
         loop.schedule(REFRESH_NANOS, () -> refresh(loop));
+        if (refreshes++ % REFRESHES_PER_MAP_SIZES == 0) {
+            usage.measureMaps();
+        }
         for (NodeMeters meters : bound.values()) {
             try {
                 meters.refresh();

@@ -132,6 +132,19 @@ function plot(section, samples, series) {
   }));
 }
 
+function showUsage(usage) {
+  const text = (...content) => element('td', '', ...content);
+  const load = ({ count, nanos }) => [
+    element('td', 'number', precise(1e9 * count / usage.nanos)),
+    element('td', 'number optional', precise(nanos / count / 1e6)),
+    element('td', 'number', `${(100 * nanos / usage.nanos).toFixed(1)} %`)];
+  const table = (name, cells) => fill(find(`#${name} tbody`), usage[name].map(row => element('tr', '', ...cells(row))));
+  table('calls', row => [text(row.machine), text(row.call, ' ', element('small', '', row.reply)), ...load(row)]);
+  table('clients', row => [text(row.client), ...load(row)]);
+  table('maps', row => [text(row.machine), text(row.map),
+    element('td', 'number', row.bytes ? `${bytes(row.bytes)} on disk` : `${whole(row.entries)} in the heap`)]);
+}
+
 function showDisk({ free, total, reserve }, group) {
   const bar = find('#disk .bar div');
   bar.style.width = total > 0 ? `${100 * (1 - free / total)}%` : '0';
@@ -140,6 +153,7 @@ function showDisk({ free, total, reserve }, group) {
     ['Free', total > 0 ? `${bytes(free)} of ${bytes(total)}` : 'unknown'],
     ['Reserve', bytes(reserve)],
     ['Keyed state', group.stateLimitBytes > 0 ? `${bytes(group.stateBytes)} of ${bytes(group.stateLimitBytes)}` : '–'],
+    ...group.storeBytes > 0 ? [['Store', bytes(group.storeBytes)]] : [],
     ['Batches in the log', whole(Math.max(0, group.lastIndex - group.firstIndex + 1))],
     ['Newest snapshot', group.snapshotIndex > 0 ? `batch ${whole(group.snapshotIndex)}` : 'none']]);
 }
@@ -182,6 +196,7 @@ function show() {
   plot(find('#latency'), group.samples, [
     { column: 2, tone: 'first', name: 'request, mean' },
     { column: 3, tone: 'second', name: 'synced write, median' }]);
+  showUsage(data.usage);
   showDisk(data.disk, group);
 }
 
