@@ -1,3 +1,20 @@
+import io.concordat.Concordat;
+import io.concordat.api.Codec;
+import io.concordat.api.Command;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Node;
+import io.concordat.api.StateMachine;
+import io.concordat.api.StateMap;
+import io.concordat.records.RecordCodec;
+import io.concordat.records.RecordMachine;
+import io.concordat.remote.ConcordatClient;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.UUID;
+import java.util.function.Supplier;
+
 /** The accounts on which docs/operate/inspect.md shows how to find a bad command. */
 public final class Bank extends RecordMachine<Bank.Payment> {
     public record Payment(UUID id, String account, BigDecimal amount) implements Command.Returning<BigDecimal> {}

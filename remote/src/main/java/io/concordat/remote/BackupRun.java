@@ -33,7 +33,7 @@ record BackupRun(ClientResources resources, Supplier<Configuration> configuratio
     private static final int ATTEMPTS = 3;
     private static final long PAUSE_NANOS = 200_000_000;
 
-    /** Begins again if members or versions have changed meanwhile, or with other sources if a snapshot cannot be read. */
+    /** Begins again if members or versions have changed, or with other sources if a snapshot cannot be read. */
     Backup write(Path file, Consumer<String> onWarning) throws IOException {
         try (BackupWriter out = new BackupWriter(file)) {
             Map<Integer, String> failed = new TreeMap<>();

@@ -103,7 +103,7 @@ final class CommonSnapshot {
     }
 
     /**
-     * @param failed why nodes could not send an earlier snapshot. A new one shares its files with the old ones, so these
+     * @param failed why nodes could not send an earlier snapshot. A new one shares its files with old ones, so these
      *     nodes are no sources, unless too few others exist
      */
     Found find(Map<Integer, String> failed) {

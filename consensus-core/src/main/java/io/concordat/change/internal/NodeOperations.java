@@ -56,7 +56,7 @@ public final class NodeOperations {
     public static final int APPROVED = 23;
 
     /**
-     * Since 0.12: the group, u32, and an index, u64. Purges the group's store of the values that were deleted up to that
+     * Since 0.12: the group, u32, and an index, u64. Purges the group's store of the values deleted up to that
      * index. The answer is a {@link PurgeState}, and the request is repeated until that is final.
      */
     public static final int PURGE = 24;
