@@ -3,7 +3,9 @@ package io.concordat.api;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.runtime.internal.EngineCall;
+import io.concordat.runtime.internal.ReadAhead;
 import io.concordat.runtime.internal.ReadableState;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,11 @@ final class ExpiringEntries {
 
     /** Such a page still counts as a small entry of the heap. */
     private static final int FULL_PAGE = Long.BYTES + 12 * KEY_BYTES;
+
+    // Only for rehearsals, so these may change.
+    private static final int PAGES_AHEAD = 512;
+    private static final int PAGES_PER_REHEARSAL = 3;
+    private static final long AHEAD_NANOS = 1_000_000_000;
 
     private static final Bytes ENDS = Bytes.EMPTY;
 
@@ -54,6 +61,11 @@ final class ExpiringEntries {
 
     /** Call it after the command's other writes, so that it can make room for them too. */
     void add(Bytes key, Bytes value, long now, EngineCall call) {
+        if (queue instanceof ReadAhead pages && entries instanceof ReadAhead keys) {
+            loadAhead(pages.cursor(ENDS), keys, now);
+            entries.put(key, Bytes.concat(u64(now), value));
+            return;
+        }
         Bytes oldest = queue.get(u64(firstPage()));
         if (oldest != null && hasExpired(oldest, now)) {
             sweepFirstPage(now);
@@ -65,6 +77,24 @@ final class ExpiringEntries {
         for (long excess = call.excessGrowth(); excess > 0 && excess < before; excess = call.excessGrowth()) {
             before = excess;
             sweepFirstPage(now);
+        }
+    }
+
+    /** All rehearsals of a batch would sweep the same page. Instead, each takes further pages that expire soon. */
+    private void loadAhead(AtomicLong cursor, ReadAhead keys, long now) {
+        long first = firstPage();
+        long end = Math.min(lastPage(), first + PAGES_AHEAD);
+        for (int i = 0; i < PAGES_PER_REHEARSAL; i++) {
+            long next = cursor.accumulateAndGet(first, Math::max);
+            Bytes page = next < end ? queue.get(u64(next)) : null;
+            if (page == null || !hasExpired(page, now + AHEAD_NANOS)) {
+                return;
+            }
+            if (cursor.compareAndSet(next, next + 1)) {
+                for (int at = Long.BYTES; at < page.length(); at += KEY_BYTES) {
+                    keys.loadSoon(page.slice(at, KEY_BYTES));
+                }
+            }
         }
     }
 

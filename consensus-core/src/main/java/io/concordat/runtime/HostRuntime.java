@@ -39,6 +39,13 @@ public interface HostRuntime extends AutoCloseable {
     /** Runs tasks in parallel and in any order; for signatures. */
     Executor pool();
 
+    /**
+     * Creates an executor for tasks that may block, and whose results nobody needs at a stop. It should run them side by side, and one that hangs should not delay {@link #close}.
+     */
+    default Executor newDetachedPool(String name) {
+        return newPooledLoop(name);
+    }
+
     /** How many tasks of the {@link #pool} can run at once, as far as that is known. */
     default int poolThreads() {
         return 1;

@@ -31,6 +31,9 @@ public final class ThreadRuntime implements HostRuntime {
 
     private static final Duration IDLE_THREAD = Duration.ofSeconds(5);
 
+    /** Enough for idle threads to end. */
+    private static final Duration LAST_DETACHED_TASKS = Duration.ofMillis(100);
+
     private final String name;
     private final OwnedThreads threads = new OwnedThreads();
     private final Clock clock = new SystemClock();
@@ -40,6 +43,8 @@ public final class ThreadRuntime implements HostRuntime {
     private final int poolThreads = Runtime.getRuntime().availableProcessors();
     private final ExecutorService pool;
     private final ElasticPool forPooledLoops;
+    private final OwnedThreads detachedThreads = new OwnedThreads();
+    private final List<ElasticPool> detachedPools = new ArrayList<>();
     private @Nullable Loop timersOfPooledLoops;
     private boolean closed;
 
@@ -84,6 +89,18 @@ public final class ThreadRuntime implements HostRuntime {
             }
             return new PooledLoop(forPooledLoops, timersOfPooledLoops, failures);
         }
+    }
+
+    @Override
+    public Executor newDetachedPool(String poolName) {
+        ElasticPool detached = new ElasticPool(detachedThreads.factory(name + "-" + poolName), IDLE_THREAD);
+        synchronized (loops) {
+            detachedPools.add(detached);
+            if (closed) {
+                detached.shutdown();
+            }
+        }
+        return detached;
     }
 
     private Loop newLoop(String loopName, boolean lasting) {
@@ -144,6 +161,7 @@ public final class ThreadRuntime implements HostRuntime {
         synchronized (loops) {
             closed = true;
             open = List.copyOf(loops);
+            detachedPools.forEach(ElasticPool::shutdown);
         }
         boolean waits = !runsCurrentThread();
         long deadline = System.nanoTime() + LAST_TASKS.toNanos();
@@ -158,6 +176,7 @@ public final class ThreadRuntime implements HostRuntime {
         pool.shutdown();
         if (waits) {
             threads.awaitEnd(Duration.ofNanos(deadline - System.nanoTime()));
+            detachedThreads.running(LAST_DETACHED_TASKS).forEach(Thread::interrupt);
         }
     }
 

@@ -60,6 +60,13 @@ public final class DiskMove {
         return heap.first(KeyRange.prefix(OWN)) != null;
     }
 
+    /** What the machine sees of these frozen views, at any point of the move. */
+    static View merged(View heap, View store) {
+        return heap.first(KeyRange.all()) == null
+                ? store
+                : new MergedView(Bytes.EMPTY, heap, new ScopedView(heap, VOIDED), store);
+    }
+
     /** Whether this key of the heap records the progress of the move. */
     public static boolean isOwn(Bytes key) {
         return key.length() >= OWN.length() && key.slice(0, OWN.length()).equals(OWN);

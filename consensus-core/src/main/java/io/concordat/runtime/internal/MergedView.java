@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a {@link MovingState}. Where an earlier version has left a key in both places, the store's is the newer. */
-record MergedView(Bytes scope, View heap, View voided, View store) implements View {
+public record MergedView(Bytes scope, View heap, View voided, View store) implements View {
     @Override
     public @Nullable Bytes get(Bytes key) {
         Bytes stored = store.get(key);
@@ -18,6 +18,13 @@ record MergedView(Bytes scope, View heap, View voided, View store) implements Vi
     Bytes inHeap(Bytes key) {
         Bytes value = heap.get(key);
         return value == null || isOwn(key) ? null : value;
+    }
+
+    /** The same bounds and direction. */
+    public static KeyRange withoutLimit(KeyRange range) {
+        Bytes end = range.end();
+        KeyRange forward = (end == null ? KeyRange.all() : KeyRange.all().before(end)).from(range.start());
+        return range.isReversed() ? forward.reversed() : forward;
     }
 
     private boolean isOwn(Bytes key) {
@@ -50,9 +57,7 @@ record MergedView(Bytes scope, View heap, View voided, View store) implements Vi
         private Map.@Nullable Entry<Bytes, Bytes> next;
 
         Merge(KeyRange range, Visitor visitor) {
-            Bytes end = range.end();
-            KeyRange forward = (end == null ? KeyRange.all() : KeyRange.all().before(end)).from(range.start());
-            this.bounds = range.isReversed() ? forward.reversed() : forward;
+            this.bounds = withoutLimit(range);
             this.visitor = visitor;
             this.left = range.limit();
             this.next = heap.first(bounds);

@@ -35,6 +35,10 @@ final class ApplyLoop {
         loop.execute(guarded(task));
     }
 
+    void executeHereWhenIdle(Runnable task) {
+        loop.executeHereWhenIdle(guarded(task));
+    }
+
     /** For requests of other threads, which may still reach a replica that has left its epoch. */
     void executeOr(Runnable afterLeaving, Runnable task) {
         loop.execute(() -> (stopped ? afterLeaving : guarded(task)).run());

@@ -15,19 +15,24 @@ final class SlowQueries {
 
     private final Deque<Request> answered = new ArrayDeque<>();
 
-    private record Request(ClientConnection from, long id) {}
+    /** Equal for the copies of a query. */
+    record Request(ClientConnection from, long id) {
+        static Request of(PendingReads.Read query) {
+            return new Request(query.from(), query.id());
+        }
+    }
 
     void took(PendingReads.Read query, long nanos) {
         if (nanos >= SLOW_NANOS) {
             if (answered.size() == KEPT) {
                 answered.removeFirst();
             }
-            answered.addLast(new Request(query.from(), query.id()));
+            answered.addLast(Request.of(query));
         }
     }
 
     /** Whether its answer was sent over the same connection before. */
     boolean isRepeated(PendingReads.Read query) {
-        return !answered.isEmpty() && answered.contains(new Request(query.from(), query.id()));
+        return !answered.isEmpty() && answered.contains(Request.of(query));
     }
 }

@@ -12,6 +12,7 @@ import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
+import io.concordat.engine.internal.readers.ReaderPool;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.engine.internal.usage.GroupUsage;
 import io.concordat.protocol.LogWrite.LogTail;
@@ -162,6 +163,10 @@ public record ReplicaContext(
 
     public Clock clock() {
         return setup.runtime().clock();
+    }
+
+    public ReaderPool readerPool() {
+        return parts.node.shared().readers;
     }
 
     public Executor pool() {

@@ -4,6 +4,7 @@ import io.concordat.change.internal.EpochSettings;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.leading.MoveSlots;
+import io.concordat.engine.internal.readers.ReaderPool;
 import io.concordat.engine.internal.snapshot.PieceWindow;
 import io.concordat.engine.internal.usage.NodeUsage;
 import io.concordat.runtime.Budget;
@@ -31,6 +32,7 @@ public final class SharedByGroups {
     public volatile long freeBytes = Long.MAX_VALUE;
 
     final Verifier cachingVerifier;
+    final ReaderPool readers;
 
     private final HostRuntime runtime;
 
@@ -45,6 +47,7 @@ public final class SharedByGroups {
     /** {@code whole}: as for {@link #divide}. */
     public SharedByGroups(HostSetup whole) {
         this.runtime = whole.runtime();
+        this.readers = new ReaderPool(runtime);
         this.cachingVerifier = new Verifier.CachingVerifier(counters.counting(whole.verifier()));
         this.inlineTime = new InlineTime(runtime.workClock());
         this.usage = whole.facts() instanceof NodeUsage.Facts facts ? facts.usage() : new NodeUsage();

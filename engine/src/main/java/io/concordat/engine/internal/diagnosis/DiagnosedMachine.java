@@ -15,6 +15,7 @@ import io.concordat.engine.internal.diagnosis.WriteComparison.Write;
 import io.concordat.engine.internal.execution.SkipsTime;
 import io.concordat.engine.internal.store.StoreState;
 import io.concordat.runtime.internal.MachineOnDisk;
+import io.concordat.runtime.internal.MachineWrapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashSet;
@@ -28,7 +29,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A user's state machine in a test. It behaves as before, and reports its writes and its exceptions. */
-public final class DiagnosedMachine implements StateMachine, SkipsTime {
+public final class DiagnosedMachine implements StateMachine, SkipsTime, MachineWrapper {
     /** Sets the keys of a store apart from those of the keyed state. */
     private static final Bytes IN_STORE = Bytes.utf8("store:");
 
@@ -63,6 +64,20 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime {
     public DiagnosedMachine reportingFormatsTo(RecordFormats ofGroup) {
         formats = ofGroup;
         return this;
+    }
+
+    @Override
+    public StateMachine wrapped() {
+        return machine;
+    }
+
+    @Override
+    public AnswerCheck handedToReader(Query query, Supplier<Bytes> executing) {
+        return (answer, thrown) -> {
+            if (thrown != null) {
+                failures.accept(new FailedCall(member, "query", query.bytes(), thrown));
+            }
+        };
     }
 
     @Override

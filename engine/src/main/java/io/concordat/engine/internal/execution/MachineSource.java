@@ -31,10 +31,28 @@ public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls,
 
     /** Throws {@link MachineFailure} if there is no machine or no version. */
     public static String version(String group, Supplier<StateMachine> machines) {
-        MachineCalls calls = new MachineCalls(group);
-        MachineSource source = new MachineSource(machines, calls, false);
+        MachineSource source = new MachineSource(machines, new MachineCalls(group), false);
+        return source.versionOf(source.create());
+    }
+
+    /** As {@link #version}, when a program hosts the machine. That is the time to refuse its readers. */
+    public static String hostedVersion(String group, Supplier<StateMachine> machines) {
+        MachineSource source = new MachineSource(machines, new MachineCalls(group), false);
         StateMachine machine = source.create();
-        if (machine instanceof MachineOnDisk && source.isOneObject()) {
+        source.checkReaders(machine);
+        return source.versionOf(machine);
+    }
+
+    void checkReaders(StateMachine first) {
+        calls.reading("its supplier", () -> {
+            ReaderRules.check(first, machines);
+            return true;
+        });
+    }
+
+    private String versionOf(StateMachine machine) {
+        String group = calls.group();
+        if (machine instanceof MachineOnDisk && isOneObject()) {
             String why = "host the supplier that onDisk returns: a single machine cannot be tried before an upgrade";
             throw new MachineFailure(group, "its supplier", new IllegalArgumentException(why));
         }

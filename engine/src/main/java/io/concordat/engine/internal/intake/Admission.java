@@ -30,6 +30,7 @@ import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.wire.ClientWire;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,6 +206,12 @@ public final class Admission {
                 : clock.monotonicNanos() + Integer.toUnsignedLong(timeoutMillis) * 1_000_000 / 2;
     }
 
+    /** A reader pins an old state, so even the most patient client has a limit. */
+    private long endOfQuery(int timeoutMillis) {
+        long asked = timeoutMillis == 0 ? Long.MAX_VALUE : Integer.toUnsignedLong(timeoutMillis) * 1_000_000;
+        return clock.monotonicNanos() + Math.min(asked, TimeUnit.HOURS.toNanos(1));
+    }
+
     private ClientFrames.Refusal notLeader(Effect.RoleChanged now) {
         owner.missed();
         return new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", now.leader(), true);
@@ -311,7 +318,8 @@ public final class Admission {
             return;
         }
         long deadline = deadline(header.getTimeoutMillis());
-        PendingReads.Read read = new PendingReads.Read(client, header.getId(), query, deadline, connection.share);
+        PendingReads.Read read = new PendingReads.Read(
+                client, header.getId(), query, deadline, endOfQuery(header.getTimeoutMillis()), connection.share);
         if (header.getStale() && !context.votes()) {
             owner.staleQuery(read, header.getPosition());
         } else {

@@ -44,9 +44,11 @@ public final class PendingReads {
 
     private record Round(List<Read> queries, List<LongConsumer> questions, long beganAt) {}
 
-    /** One query; {@code share} holds its bytes and its slot. */
-    public record Read(ClientConnection from, long id, Bytes query, long deadline, ClientShare share) {
-        boolean expired(long now) {
+    /**
+     * One query; {@code share} holds its bytes and its slot. It must begin before its {@code deadline}, and a reader gives it up at {@code endsAt}.
+     */
+    public record Read(ClientConnection from, long id, Bytes query, long deadline, long endsAt, ClientShare share) {
+        public boolean expired(long now) {
             return Arrival.isOver(deadline, now);
         }
 
@@ -65,9 +67,14 @@ public final class PendingReads {
 
         /** Frees the client's share, and returns whether the reply had room and was sent. Any thread. */
         public boolean answer(Frame reply) {
+            drop();
+            return ClientFrames.sendIfRoom(from, reply);
+        }
+
+        /** Frees the client's share without a reply. */
+        public void drop() {
             share.reads.giveBack(1);
             share.pending.giveBack(query.length());
-            return ClientFrames.sendIfRoom(from, reply);
         }
     }
 

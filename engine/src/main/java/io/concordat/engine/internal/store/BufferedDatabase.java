@@ -21,6 +21,7 @@ final class BufferedDatabase {
     private static final int READ_BYTES = 16 << 10;
 
     final FailureLatch latch = new FailureLatch();
+    final SlowReads slowReads;
 
     final StorePurge purge;
     private final StoreDatabase database;
@@ -52,6 +53,7 @@ final class BufferedDatabase {
         this.database = database;
         this.purge = new StorePurge(database::startPurge);
         this.totals = totals;
+        this.slowReads = new SlowReads(database::readClockNanos);
         this.journal = new UndoJournal(database);
     }
 
@@ -79,7 +81,7 @@ final class BufferedDatabase {
     private Values values(Bytes key) throws IOException {
         Values values = buffer.get(key);
         if (values == null) {
-            values = new Values(database.get(key));
+            values = new Values(slowReads.ofWorkingState(database).get(key));
             buffer.put(copy(key), values);
             bytes += UndoJournal.heapBytes(key, values.stored);
         }
@@ -127,8 +129,20 @@ final class BufferedDatabase {
     /** The present state, for a caller that closes it exactly once. */
     View forScan() {
         flush();
-        SharedSnapshot present = snapshot();
+        SharedSnapshot present =
+                new SharedSnapshot(slowReads.ofWorkingState(latch.reading(database::snapshot)), version);
         return new PagedView(present, latch, view -> present::release);
+    }
+
+    /** Only between batches. */
+    View forReaders(boolean rehearsal) {
+        // Between batches, nextDeadline() may have written. That is undone, but perhaps only in the buffer.
+        if (written) {
+            flush();
+        }
+        EntrySource entries = latch.reading(database::snapshot);
+        SharedSnapshot present = new SharedSnapshot(rehearsal ? slowReads.ofRehearsal(entries) : entries, version);
+        return new PagedView(present, new FailureLatch(), view -> present::release);
     }
 
     View freezePresent() {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** A snapshot of a store. Scans read pages, so no lock or iterator is held while a visitor runs. Thread-safe. */
 final class PagedView implements View {
     /** Pages begin small, because many visitors stop early. */
-    private static final int FIRST_PAGE = 8;
+    static final int FIRST_PAGE = 8;
 
     private final SharedSnapshot snapshot;
     private final FailureLatch latch;

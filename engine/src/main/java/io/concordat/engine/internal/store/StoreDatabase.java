@@ -30,6 +30,11 @@ public interface StoreDatabase extends EntrySource {
     /** Runs optional work on another thread if one is idle, and otherwise drops it. Never blocks. */
     default void offer(Runnable help) {}
 
+    /** The clock by which its reads are timed. Thread-safe. */
+    default long readClockNanos() {
+        return System.nanoTime();
+    }
+
     /** The present entries, which later writes do not change. */
     EntrySource snapshot() throws IOException;
 

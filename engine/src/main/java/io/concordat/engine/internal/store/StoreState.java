@@ -233,6 +233,15 @@ public final class StoreState implements BatchedState, MoveTarget {
         return frozen == null ? database.freezeCommitted() : frozen;
     }
 
+    /** The state between two batches. A failed read of it does not fail the store. Close it exactly once. */
+    public synchronized View freezeForReaders(boolean rehearsal) {
+        return database.forReaders(rehearsal);
+    }
+
+    public SlowReads slowReads() {
+        return database.slowReads;
+    }
+
     /** Call it regularly: the ages of views are only as exact as its interval. */
     public synchronized ViewUse sampleViews(long nowNanos) {
         return database.sampleViews(nowNanos);

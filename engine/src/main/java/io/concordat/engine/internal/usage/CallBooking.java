@@ -37,6 +37,14 @@ public final class CallBooking {
 
     /** For a call that has occupied the applying loop. */
     public void book(TimedCall call) {
+        book(call, "the group's other requests waited");
+    }
+
+    public void bookOfReader(TimedCall call) {
+        book(call, "ran on a reader, beside the commands");
+    }
+
+    private void book(TimedCall call, String consequence) {
         CallTotals row = kinds.rowOf(call.kind());
         row.add(call.nanos());
         Bytes client = call.client();
@@ -51,23 +59,24 @@ public final class CallBooking {
         if (call.nanos() >= SLOW_NANOS
                 && call.kind().shouldBeFast()
                 && (row.count() > 1 || call.nanos() >= SLOW_FIRST_NANOS)) {
-            warn(call, row);
+            warn(call, row, consequence);
         }
     }
 
-    private void warn(TimedCall call, CallTotals row) {
+    private void warn(TimedCall call, CallTotals row, String consequence) {
         long times = row.countSlow(clock.monotonicNanos());
         if (times > 0) {
             Bytes client = call.client();
             LOG.warn(
-                    "group {}: {}{} took {} ms after index {}, not counting garbage collection, and the group's other"
-                            + " requests waited (this has happened {} times before). See \"It is slow\" in"
+                    "group {}: {}{} took {} ms after index {}, not counting garbage collection, and {}"
+                            + " (this has happened {} times before). See \"It is slow\" in"
                             + " docs/operate/troubleshooting.md.",
                     group.name,
                     call.kind().labels(group.machine).call(),
                     client == null ? "" : " of client " + nameOf(client),
                     call.nanos() / 1_000_000,
                     applied.getAsLong(),
+                    consequence,
                     times - 1);
         }
     }

@@ -216,7 +216,9 @@ class FastCommandTest {
                 new Backpressure(Limits.DEFAULTS, new Budget(1_000), new GroupCounters()).enter(client.clientKey());
         for (int id = 1; id <= count; id++) {
             applier.read(
-                    index + 1, List.of(new PendingReads.Read(client, id, Bytes.utf8(query), Arrival.NEVER, share)));
+                    index + 1,
+                    List.of(new PendingReads.Read(
+                            client, id, Bytes.utf8(query), Arrival.NEVER, Long.MAX_VALUE, share)));
         }
         loop.runAll();
 

@@ -57,7 +57,7 @@ public final class MachineCatalog {
         hosted.forEach((group, all) -> {
             Map<String, Supplier<StateMachine>> versions = new LinkedHashMap<>();
             for (Supplier<StateMachine> machine : MachineVersions.of(all)) {
-                String version = MachineSource.version(group, machine);
+                String version = MachineSource.hostedVersion(group, machine);
                 if (versions.put(version, machine) != null) {
                     throw ConfigRefused.usage(
                             "the group '" + group + "' is mounted twice in version '" + version + "'",

@@ -1,6 +1,8 @@
 package io.concordat.simulation.internal.invariants;
 
+import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
+import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
 import io.concordat.engine.internal.diagnosis.EarlierCommands;
 import io.concordat.engine.internal.diagnosis.FailedCall;
@@ -12,6 +14,7 @@ import io.concordat.simulation.internal.machines.IntendedFailure;
 import io.concordat.simulation.internal.machines.TypedModel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +64,23 @@ public final class MachineInvariants {
         } else if (isQuery && failedQuery == null) {
             failedQuery = call;
         }
+    }
+
+    /** {@code expected} is the answer of the executing instance. Null stands for an exception. */
+    public void readerAnswered(int node, Query query, @Nullable Bytes answer, @Nullable Bytes expected) {
+        checks.require(
+                Objects.equals(answer, expected),
+                "readers-answer-alike",
+                () -> "at index " + query.index() + ", a reader of member " + node + " says " + describe(query, answer)
+                        + ", but the executing instance " + describe(query, expected)
+                        + ". A machine with @ConcurrentReads must keep nothing from the state in a field."
+                        + history.describeUpTo(query.index(), query.clusterNanos()));
+    }
+
+    private String describe(Query query, @Nullable Bytes answer) {
+        return answer == null
+                ? model.describeRequest(query.bytes()) + " throws"
+                : model.describe(query.bytes(), answer);
     }
 
     /** The first query that threw. That is no violation, because a machine may refuse a query in this way. */

@@ -20,6 +20,14 @@ final class MemoryDatabase implements StoreDatabase {
     private final TreeMap<Integer, Bytes> journal = new TreeMap<>();
     boolean failsWrites;
     volatile boolean lowOnSpace;
+    private long readClock;
+
+    /** Each read counts as slow, so that every batch is rehearsed. */
+    @Override
+    public long readClockNanos() {
+        readClock += 1_000_000;
+        return readClock;
+    }
 
     @Override
     public long spareBytes() {

@@ -11,11 +11,13 @@ import java.util.Timer;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 
 /** The threads of one incarnation, as tasks of the schedule. Hand-offs take a short time, and sometimes a long one. */
 public final class SimulatedRuntime implements HostRuntime {
     private static final long HAND_OFF_NANOS = 20_000;
     private static final long HICCUP_NANOS = 2_000_000;
+    private static final long LATE_READER_NANOS = 100_000_000;
 
     private final VirtualTime time;
     private final Incarnation incarnation;
@@ -72,11 +74,21 @@ public final class SimulatedRuntime implements HostRuntime {
 
     @Override
     public Executor pool() {
+        return poolAfter(this::handOff);
+    }
+
+    /** Readers often begin late, so that batches, snapshots and handovers come between a view and its use. */
+    @Override
+    public Executor newDetachedPool(String name) {
+        return poolAfter(() -> jitter.nextLong(jitter.chance(0.25) ? LATE_READER_NANOS : HICCUP_NANOS));
+    }
+
+    private Executor poolAfter(LongSupplier delay) {
         return task -> {
             incarnation.effect();
             ProcessCpu cpu = incarnation.cpu();
-            cpu.whenPaid(() -> time.after(
-                    handOff(), incarnation, Activity.POOL, () -> cpu.pool().execute(task)));
+            cpu.whenPaid(() -> time.after(delay.getAsLong(), incarnation, Activity.POOL, () -> cpu.pool()
+                    .execute(task)));
         };
     }
 

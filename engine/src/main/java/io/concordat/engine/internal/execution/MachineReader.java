@@ -1,0 +1,90 @@
+package io.concordat.engine.internal.execution;
+
+import io.concordat.api.Command;
+import io.concordat.api.StateMachine;
+import io.concordat.api.View;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.usage.CallTimer;
+import io.concordat.engine.internal.usage.TimedCall;
+import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.internal.DiskMove;
+import io.concordat.runtime.internal.MachineWrapper;
+import io.concordat.runtime.internal.OpenOutboxes;
+import io.concordat.runtime.internal.ReadAhead;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A further instance of the program's machine, with calls and outboxes of its own. It sees only the view that each call
+ * gets. One thread at a time uses it. After a {@link MachineFailure} it must be discarded.
+ */
+public final class MachineReader {
+    private static final int REHEARSAL_WRITES_BYTES = 1 << 20;
+
+    private final ReaderSource source;
+    private final MachineCalls calls;
+    private final ReaderState state;
+    private @Nullable StateMachine machine;
+    private long index;
+    private @Nullable TimedCall lastCall;
+
+    public MachineReader(ReaderSource source, Clock clock) {
+        this.source = source;
+        this.calls =
+                new MachineCalls(source.group(), new FailureTally(), new CallTimer(clock, call -> lastCall = call));
+        this.state = new ReaderState(calls);
+        calls.follow(source.revision, () -> index);
+    }
+
+    public boolean isOpen() {
+        return machine != null;
+    }
+
+    public void open(View view) {
+        machine = state.on(
+                view,
+                DiskMove.MAX_OPEN_BYTES,
+                null,
+                () -> calls.writing("open", () -> {
+                    StateMachine made = MachineWrapper.readerOf(source.machines.get());
+                    OpenOutboxes.madeBy(() -> made.open(state.scoped(Bytes.EMPTY)));
+                    return made;
+                }));
+    }
+
+    /** {@code view} reads the entries of {@code frozen}. */
+    public ReaderAnswer query(ReaderView frozen, View view, Bytes client, Bytes query) {
+        StateMachine opened = Objects.requireNonNull(machine);
+        index = frozen.index;
+        try {
+            Bytes answer = state.on(view, 0, null, () -> calls.query(client, () -> opened.query(frozen.query(query))));
+            return new ReaderAnswer(index, answer, null, lastCall());
+        } catch (MachineFailure e) {
+            return new ReaderAnswer(index, null, e, lastCall());
+        }
+    }
+
+    /** It counts in no metric unless the caller books it. */
+    public TimedCall lastCall() {
+        return Objects.requireNonNull(lastCall);
+    }
+
+    public void rehearse(View view, ReadAhead ahead, Command command) {
+        StateMachine opened = Objects.requireNonNull(machine);
+        index = command.index();
+        state.on(
+                view,
+                REHEARSAL_WRITES_BYTES,
+                ahead,
+                () -> calls.writing("apply", () -> {
+                    String forbidden =
+                            source.rights.refusal(command.clientKey(), () -> opened.accessOfCommand(command.bytes()));
+                    return forbidden == null ? opened.apply(command) : Bytes.EMPTY;
+                }));
+    }
+
+    /** As {@link MachineCalls#cancel}. Any thread. */
+    public void cancel() {
+        calls.cancel();
+    }
+}

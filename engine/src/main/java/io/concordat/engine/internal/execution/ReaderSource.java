@@ -1,0 +1,34 @@
+package io.concordat.engine.internal.execution;
+
+import io.concordat.api.StateMachine;
+import io.concordat.change.internal.ClientNames;
+import java.util.function.Supplier;
+
+/** What readers need of a group during one epoch. It holds no state of the group. Thread-safe. */
+public final class ReaderSource {
+    final Supplier<StateMachine> machines;
+    final int revision;
+    final long floor;
+    final GroupRights rights;
+    final ClientNames names;
+    private final MachineCalls executing;
+
+    ReaderSource(MachineSource source, CurrentCommand epoch) {
+        this.machines = source.machines();
+        this.executing = source.calls();
+        this.revision = epoch.revision();
+        this.floor = epoch.floor();
+        this.rights = epoch.rights();
+        this.names = epoch.names;
+    }
+
+    public String group() {
+        return executing.group();
+    }
+
+    /** Warns once for each place in the code. */
+    public void cannotOpen(MachineFailure failure) {
+        executing.warn("a reader has failed in " + failure.place() + ". Queries stop the writes while no reader opens:"
+                + " let the supplier and open() work on any thread and state, or remove @ConcurrentReads.");
+    }
+}

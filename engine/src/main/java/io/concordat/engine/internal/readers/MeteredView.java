@@ -1,0 +1,56 @@
+package io.concordat.engine.internal.readers;
+
+import io.concordat.api.KeyRange;
+import io.concordat.api.View;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.execution.ReaderView;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
+
+/** Asks before a reader gets anything from its view. */
+record MeteredView(ReaderView frozen, Meter meter) implements View {
+    interface Meter {
+        /** One read of so many bytes. Throws {@link java.util.concurrent.CancellationException} to refuse it. */
+        void read(long bytes);
+
+        void storeFailed();
+    }
+
+    @Override
+    public @Nullable Bytes get(Bytes key) {
+        try {
+            Bytes value = frozen.entries().get(key);
+            meter.read(key.length() + (value == null ? 0L : value.length()));
+            return value;
+        } catch (UncheckedIOException e) {
+            meter.storeFailed();
+            throw e;
+        }
+    }
+
+    @Override
+    public void scan(Bytes prefix, Bytes from, Visitor visitor) {
+        scan(KeyRange.prefix(prefix).from(from), visitor);
+    }
+
+    @Override
+    public void scan(KeyRange range, Visitor visitor) {
+        meter.read(0);
+        try {
+            frozen.entries().scan(range, (key, value) -> {
+                meter.read((long) key.length() + value.length());
+                return visitor.visit(key, value);
+            });
+        } catch (UncheckedIOException e) {
+            meter.storeFailed();
+            throw e;
+        }
+    }
+
+    /** A store counts by reading. */
+    @Override
+    public long count(KeyRange range) {
+        meter.read(0);
+        return frozen.isOnDisk() ? View.super.count(range) : frozen.entries().count(range);
+    }
+}
