@@ -1,12 +1,12 @@
 package io.concordat.benchmark.ledger;
 
+import io.concordat.Concordat;
 import io.concordat.api.Node;
 import io.concordat.api.TypedGroup;
 import io.concordat.benchmark.load.Bank;
 import io.concordat.benchmark.load.PaymentsLoad;
 import io.concordat.benchmark.load.Tally;
 import io.concordat.benchmark.load.Transfer;
-import io.concordat.node.RocksDbStores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,8 +30,7 @@ public final class ConcordatPayments implements Bank {
 
     public static void main(String[] arguments) {
         PaymentsLoad.serve(() -> {
-            RocksDbStores stores = new RocksDbStores(Path.of(arguments[0] + "-stores"));
-            Node node = ConcordatLedger.start(arguments, List.of(GROUP), stores.onDisk(GROUP, Payments::new));
+            Node node = ConcordatLedger.start(arguments, List.of(GROUP), Concordat.onDisk(Payments::new));
             Inbox inbox = new Inbox(Path.of(arguments[0]).resolveSibling("inbox"));
             var unused = Payments.RELAY.start(node, GROUP, MESSAGES_PER_DELIVERY, inbox::receive);
             return new ConcordatPayments(node, inbox);
@@ -59,7 +58,8 @@ public final class ConcordatPayments implements Bank {
     public boolean hasCaughtUp() throws Exception {
         // The second query waits until this program's own member has come as far as the first.
         return payments.call(new Payments.AllSent()).get()
-                && payments.callStale(new Payments.AllSent(), payments.position()).get();
+                && payments.callStale(new Payments.AllSent(), payments.position())
+                        .get();
     }
 
     @Override
