@@ -39,13 +39,14 @@ expect "all members are ready" shows '>all members ready<'
 expect "one leads, two follow" test "$(count '>leader</td>') $(count '>follower</td>')" = "1 2"
 expect "throughput and disk latency are plotted" test "$(count '<path class="[a-z]+" d="M[^"]*L')" -ge 2
 expect "the name of the group is text" grep -qF '>&lt;img src=x onerror=alert(1)&gt;</option>' "$STATE/page.html"
+expect "the busiest calls and largest maps are listed" test "$(count '>apply <small|>service counter</td>')" -ge 2
 expect "the page has no element of that name" test "$(count '<img src="')" = 0
-browse --window-size=1100,820 --screenshot="$STATE/wide.png" > /dev/null
+browse --window-size=1100,1300 --screenshot="$STATE/wide.png" > /dev/null
 
 kill -9 "$(cat "$DIR/node-3/pid")"
 expect "the killed node is named" shows 'Node 3 does not answer'
 expect "the others serve" shows '>2 of 3<'
-browse --window-size=500,1300 --screenshot="$STATE/narrow.png" > /dev/null
+browse --window-size=500,2100 --screenshot="$STATE/narrow.png" > /dev/null
 expect "there are two pictures" test -s "$STATE/wide.png" -a -s "$STATE/narrow.png"
 ERRORS=$(grep -c ':CONSOLE' "$STATE/chromium.log")
 expect "the browser reports no error" test "$ERRORS" = 0

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.apply;
 
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.usage.GroupUsage;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
@@ -17,6 +18,7 @@ public final class MachineGauges {
 
     private final ReplicaContext context;
     private final ApplyLoop loop;
+    private final GroupUsage usage;
     private final Supplier<GroupMachine> current;
     private final BooleanSupplier sampled;
     /** Not null while the next refresh is a late one. */
@@ -33,6 +35,7 @@ public final class MachineGauges {
     MachineGauges(ReplicaContext context, ApplyLoop loop, Supplier<GroupMachine> current, BooleanSupplier sampled) {
         this.context = context;
         this.loop = loop;
+        this.usage = context.usage();
         this.current = current;
         this.sampled = sampled;
         GroupMachine first = current.get();
@@ -54,7 +57,7 @@ public final class MachineGauges {
     private void refresh() {
         GroupMachine machine = current.get();
         SortedMap<String, Long> before = metrics;
-        metrics = machine.metrics();
+        readMetrics();
         busyNanosSinceMetrics = 0;
         long now = context.parts().node.now();
         context.parts().counters.views.sample(context.group().name(), machine.keyedStore(), now);
@@ -66,12 +69,18 @@ public final class MachineGauges {
         idleRefresh = idle ? next : null;
     }
 
+    private void readMetrics() {
+        GroupMachine machine = current.get();
+        metrics = machine.metrics();
+        usage.counted(machine.mapSizes());
+    }
+
     /** A loop that is never idle runs its timers only after hundreds of tasks, so gauges would miss an overload. */
     void refreshMetricsAfter(long busyNanos) {
         busyNanosSinceMetrics += busyNanos;
         if (busyNanosSinceMetrics > REFRESH_NANOS) {
             busyNanosSinceMetrics = 0;
-            loop.execute(() -> metrics = current.get().metrics());
+            loop.execute(this::readMetrics);
         }
     }
 

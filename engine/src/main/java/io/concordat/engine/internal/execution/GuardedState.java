@@ -6,6 +6,8 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.engine.internal.usage.MapNames;
 import io.concordat.runtime.internal.PlacedState;
 import io.concordat.runtime.internal.StatePlace;
 import io.concordat.runtime.internal.WatchedState;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param takesWrite asked before each write: false to skip it. It throws to refuse the write
  */
-record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls calls, StateMachine owner)
+record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls calls, StateMachine owner, MapNames maps)
         implements KeyedState, PlacedState, WatchedState {
     @Override
     public void mapOpened(String name, Codec<?> keys, Codec<?> values) {
@@ -30,28 +32,50 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
     }
 
     @Override
+    public void named(String kind, String name) {
+        StatePlace place = place();
+        // A map has the same keys in the store as in the machine's part of the heap.
+        int shared = place.root() instanceof MerkleState ? MachineOpener.SCOPE.length() : 0;
+        maps.add(place.prefix().slice(shared, place.prefix().length() - shared), kind, name);
+    }
+
+    @Override
     public void misused(String mistake) {
         calls.refuseOrWarn(mistake);
     }
 
     @Override
     public KeyedState ownedBy(StateMachine service) {
-        return new GuardedState(state, takesWrite, calls, service);
+        return new GuardedState(state, takesWrite, calls, service, maps);
     }
 
     @Override
     public @Nullable Bytes get(Bytes key) {
-        return state.get(key);
+        Bytes value = state.get(key);
+        if (value != null) {
+            maps.read();
+        }
+        return value;
     }
 
     @Override
     public void scan(Bytes prefix, Bytes from, Visitor visitor) {
-        state.scan(prefix, from, visitor);
+        state.scan(prefix, from, watched(visitor));
     }
 
     @Override
     public void scan(KeyRange range, Visitor visitor) {
-        state.scan(range, visitor);
+        state.scan(range, watched(visitor));
+    }
+
+    private Visitor watched(Visitor visitor) {
+        if (!maps.isOpening()) {
+            return visitor;
+        }
+        return (key, value) -> {
+            maps.read();
+            return visitor.visit(key, value);
+        };
     }
 
     @Override
@@ -76,12 +100,13 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
 
     @Override
     public View freeze() {
+        maps.read();
         return state.freeze();
     }
 
     @Override
     public KeyedState scoped(Bytes prefix) {
-        return new GuardedState(state.scoped(prefix), takesWrite, calls, owner);
+        return new GuardedState(state.scoped(prefix), takesWrite, calls, owner, maps);
     }
 
     @Override

@@ -5,9 +5,14 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.engine.internal.state.TreeState;
 import io.concordat.engine.internal.store.StoreState;
 import io.concordat.engine.internal.store.StoreUse;
+import io.concordat.engine.internal.usage.MapNames;
+import io.concordat.engine.internal.usage.MapSizes;
 import io.concordat.runtime.internal.OpenOutboxes;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +30,7 @@ final class MachineOpener {
     private final @Nullable StoreState store;
     private StoreUse storeUse = new StoreUse();
     private OpenOutboxes outboxes = new OpenOutboxes();
+    private MapNames maps = new MapNames();
     private long writes;
     private boolean skipping;
     private long mostWrites;
@@ -92,20 +98,25 @@ final class MachineOpener {
     }
 
     private void call(StateMachine machine, FrozenState before) {
+        MapNames made = new MapNames();
         try {
             calls.writing("open", () -> {
-                KeyedState keyed = new GuardedState(state.scoped(SCOPE), this::takesWrite, calls, machine);
+                KeyedState keyed = new GuardedState(state.scoped(SCOPE), this::takesWrite, calls, machine, made);
                 Runnable open = () -> outboxes = OpenOutboxes.madeBy(() -> machine.open(keyed));
                 if (store == null) {
                     open.run();
                 } else {
-                    storeUse = store.opening(stored -> new GuardedState(stored, () -> true, calls, machine), open);
+                    storeUse =
+                            store.opening(stored -> new GuardedState(stored, () -> true, calls, machine, made), open);
                 }
                 return true;
             });
+            maps = made;
         } catch (MachineFailure e) {
             state.revertTo(before);
             throw e;
+        } finally {
+            made.opened();
         }
     }
 
@@ -148,6 +159,18 @@ final class MachineOpener {
     /** The outboxes of the machine that was opened last. */
     OpenOutboxes outboxes() {
         return outboxes;
+    }
+
+    /** Only between batches, because freezing can reshape the tree. Buckets are left out: they count by scanning. */
+    MapSizes mapSizes() {
+        Map<String, Long> inHeap = new TreeMap<>();
+        if (state.freeze() instanceof TreeState tree) {
+            inHeap.putAll(maps.measure(range -> tree.count(range.under(SCOPE))));
+        }
+        if (store != null) {
+            inHeap.values().removeIf(entries -> entries == 0);
+        }
+        return new MapSizes(maps, inHeap, store == null ? null : store::estimateBytes);
     }
 
     private boolean takesWrite() {

@@ -1,13 +1,16 @@
 package io.concordat.engine.internal.store;
 
+import io.concordat.api.KeyRange;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,7 @@ final class BufferedDatabase {
     private static final int READ_BYTES = 16 << 10;
 
     final FailureLatch latch = new FailureLatch();
+    final AtomicLong writeNanos = new AtomicLong();
     final SlowReads slowReads;
 
     final StorePurge purge;
@@ -163,6 +167,15 @@ final class BufferedDatabase {
         return database.spareBytes();
     }
 
+    /** Any thread. A failure here does not reach the latch. */
+    long estimateBytes(KeyRange range) {
+        try {
+            return database.estimateBytes(range);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     ViewUse sampleViews(long nowNanos) {
         return views.sample(version, nowNanos);
     }
@@ -211,10 +224,12 @@ final class BufferedDatabase {
         }
         if (!changes.isEmpty()) {
             version++;
+            long began = System.nanoTime();
             BatchHashing hashing = BatchHashing.begin(hashed, database::offer);
             database.write(changes);
             hashing.finish(totals);
             database.reclaim(obsolete, totals.bytes());
+            writeNanos.addAndGet(System.nanoTime() - began);
         }
     }
 

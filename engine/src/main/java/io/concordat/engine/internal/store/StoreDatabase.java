@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.store;
 
+import io.concordat.api.KeyRange;
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
 import java.util.Map;
@@ -22,6 +23,11 @@ public interface StoreDatabase extends EntrySource {
     /** The free space on its volume, less what its own upkeep may need. May block. Thread-safe. */
     default long spareBytes() throws IOException {
         return Long.MAX_VALUE;
+    }
+
+    /** What {@code range} takes in the database's files, without reading entries. May block. Thread-safe. */
+    default long estimateBytes(KeyRange range) throws IOException {
+        return 0;
     }
 
     /** The next write replaces this entry. Such a key is likely to be read again. */

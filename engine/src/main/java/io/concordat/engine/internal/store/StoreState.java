@@ -257,6 +257,16 @@ public final class StoreState implements BatchedState, MoveTarget {
         return database.purge;
     }
 
+    /** Compressed, with replaced entries, and without the newest writes. It may block, but holds up no command. */
+    public long estimateBytes(KeyRange range) {
+        return database.estimateBytes(range);
+    }
+
+    /** The real time that the present database has spent on hashing and writing. Only for the metrics. */
+    public long writeNanos() {
+        return database.writeNanos.get();
+    }
+
     /** The number of changes since the last {@link #commit}. */
     public synchronized long position() {
         return database.position();

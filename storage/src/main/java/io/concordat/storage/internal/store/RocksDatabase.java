@@ -31,10 +31,12 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
+import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
@@ -275,6 +277,20 @@ final class RocksDatabase implements StoreDatabase {
         whileOpen(() -> {
             rocks.verifyChecksum();
             return true;
+        });
+    }
+
+    /** Leaves out the memtables, which would make a small, busy map look large. */
+    @Override
+    public long estimateBytes(KeyRange range) throws IOException {
+        // RocksDB needs an end. Hardly any key lies beyond this one.
+        Bytes last = Objects.requireNonNullElseGet(range.end(), () -> Bytes.fromHex("ff".repeat(256)));
+        return whileOpen(() -> {
+            try (Slice start = new Slice(array(range.start()));
+                    Slice end = new Slice(array(last))) {
+                List<Range> one = List.of(new Range(start, end));
+                return rocks.getApproximateSizes(one, SizeApproximationFlag.INCLUDE_FILES)[0];
+            }
         });
     }
 
