@@ -67,6 +67,12 @@ public final class DiskMove {
                 : new MergedView(Bytes.EMPTY, heap, new ScopedView(heap, VOIDED), store);
     }
 
+    /** Whether a step has run, and another will follow. */
+    public static boolean isBetweenSteps(View heap) {
+        Bytes next = heap.get(NEXT_STEP);
+        return next != null && next.u64(0) != 0 && next.u64(0) != Long.MAX_VALUE;
+    }
+
     /** Whether this key of the heap records the progress of the move. */
     public static boolean isOwn(Bytes key) {
         return key.length() >= OWN.length() && key.slice(0, OWN.length()).equals(OWN);

@@ -10,6 +10,7 @@ import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.context.Trust.Replay;
 import io.concordat.engine.internal.context.Trust.Use;
+import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineFailure;
@@ -48,6 +49,7 @@ final class DueSnapshots {
     private final SnapshotStore store;
     private final String group;
     private final StateStanding standing;
+    private final EpochHost epochs;
     private final int groupId;
     private final SnapshotSchedule schedule;
     private final WantedSnapshots wanted;
@@ -69,6 +71,7 @@ final class DueSnapshots {
     final ReplayDebt debt = new ReplayDebt();
     private LogTail last = LogTail.EMPTY;
     private long takenAt;
+    private boolean moving;
 
     private volatile boolean ownStructure;
 
@@ -78,6 +81,7 @@ final class DueSnapshots {
         this.store = context.store();
         this.standing = context.parts().standing;
         this.groupId = context.groupId();
+        this.epochs = context.parts().node.epochs();
         this.group = context.group().name();
         this.stride = setup.protocol().snapshotStride(setup.settings());
         this.schedule = new SnapshotSchedule(setup.settings(), stride, Pace.NONE);
@@ -200,7 +204,18 @@ final class DueSnapshots {
         if (scheduled) {
             debt.owe(entry.index());
         }
+        boolean wasMoving = moving;
+        moving = used && machine.isMovingToDisk();
+        if (wasMoving && !moving) {
+            moved();
+        }
         return scheduled;
+    }
+
+    /** The steps of a move add almost nothing to the log, so the schedule does not notice them. */
+    private void moved() {
+        wanted.add(Reason.MOVED, last.index());
+        debt.owe(last.index());
     }
 
     /** Takes a snapshot at the next index at which the protocol can use one, if the log gets there. */
@@ -316,16 +331,50 @@ final class DueSnapshots {
             return NO_BASE;
         }
         Manifest saved = store.saved();
-        if (last.index() <= Math.max(markedIndex, epochBoundary + 1)
-                || (saved != null && saved.id().position().equals(last))) {
+        if (last.index() <= Math.max(markedIndex, epochBoundary + 1)) {
+            return null;
+        }
+        if (saved != null && saved.id().position().equals(last)) {
+            saveChanges(markedIndex);
             return null;
         }
         try {
             noteLastChange();
             writer.save(machine.freezeDurably().guardedBy(views.calls()), metadata(machine));
+            saveChanges(markedIndex);
             return null;
         } catch (IOException | MachineFailure | UncheckedIOException e) {
             return "it could not be written (" + e.getMessage() + ")";
+        }
+    }
+
+    /** Only for a state from which the next start may begin. A replay gives the changes of any other. */
+    private void saveChanges(long markedIndex) {
+        Manifest saved = store.saved();
+        if (changes == null
+                || saved == null
+                || !(epochs.isLarge(saved.bytes()) || store.hasMovedSince(markedIndex, saved))) {
+            return;
+        }
+        try {
+            store.changesOf(saved).write(changes, Math.max(markedIndex, epochBoundary));
+        } catch (IOException e) {
+            LOG.warn(
+                    "group {}: the changes for listeners could not be saved, so the next start takes longer, or gives"
+                            + " them a gap. Check the disk: {}",
+                    group,
+                    e.getMessage());
+        }
+    }
+
+    /** The start has begun with {@code saved}, and not with the snapshot at {@code markedIndex}. */
+    void startedFromSaved(Manifest saved, long markedIndex) {
+        if (changes != null) {
+            store.changesOf(saved).restore(changes);
+        }
+        // A store alone owes no snapshot, because each one shortens the log for absent members.
+        if (epochs.isLarge(saved.heapBytes()) || store.hasMovedSince(markedIndex, saved)) {
+            debt.owe(saved.index());
         }
     }
 
@@ -353,5 +402,6 @@ final class DueSnapshots {
         last = from.id().position();
         wanted.continuesFrom(last.index(), changedByOpen);
         schedule.restored(from.pace());
+        moving = false;
     }
 }

@@ -14,6 +14,8 @@ final class WantedSnapshots {
         QUIET,
         /** The newest snapshot lacks writes that {@code open} has made, so another member must not start from it. */
         OUTDATED,
+        /** A move to disk has ended. A start from the newest snapshot would repeat it, and need the old heap. */
+        MOVED,
         /** One was due while the state was in quarantine. */
         POSTPONED,
         /** One was due while the writer was not ready. */
@@ -40,7 +42,7 @@ final class WantedSnapshots {
             boolean fits =
                     switch (reason) {
                         case REQUESTED, QUIET -> index == wanted;
-                        case OUTDATED, POSTPONED -> index >= wanted && index % stride == 0;
+                        case OUTDATED, MOVED, POSTPONED -> index >= wanted && index % stride == 0;
                         case DEFERRED -> index >= wanted && endsInterval;
                     };
             if (fits) {

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.host;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a start begins with the state of the last orderly stop. A replay would end in that state anyway: it
- * either arrives there, or is replaced by it. A short replay is still preferred, because it gives listeners their
- * changes.
+ * either arrives there, or is replaced by it. A short replay is still preferred, because it gives listeners all
+ * their changes, and reveals changed code.
  */
 record SavedStart(EpochHost epochs, HostSetup setup, int group, OpenedLog log, SnapshotStore store) {
     private static final int READ_BYTES = 1 << 20;
@@ -32,7 +33,8 @@ record SavedStart(EpochHost epochs, HostSetup setup, int group, OpenedLog log, S
         long markedIndex = marked == null ? 0 : marked.index();
         if (saved == null
                 || saved.index() > log.tail().index()
-                || !savesALongReplay(saved, markedIndex)
+                || !(store.hasMovedSince(markedIndex, saved) || savesALongReplay(saved, markedIndex))
+                || costsListenersTheirChanges(saved)
                 || (marked != null && store.manifest(marked.id()) == null)
                 || StateStanding.wasOutvoted(setup.disk(), group, markedIndex)
                 || passesAnOpenCheckpoint(saved, markedIndex)) {
@@ -42,7 +44,7 @@ record SavedStart(EpochHost epochs, HostSetup setup, int group, OpenedLog log, S
     }
 
     private boolean savesALongReplay(Manifest saved, long markedIndex) throws IOException {
-        long size = saved.chunks().stream().mapToLong(Manifest.Chunk::length).sum();
+        long size = LargeStates.startBytes(saved.heapBytes(), saved.bytes() - saved.heapBytes());
         if (!epochs.isLarge(size)) {
             return false;
         }
@@ -54,6 +56,13 @@ record SavedStart(EpochHost epochs, HostSetup setup, int group, OpenedLog log, S
             next += Math.max(1, entries.size());
         }
         return left <= 0;
+    }
+
+    /** A stop of release 0.11 has saved no changes. Only the replay of a large heap is worse than a gap. */
+    private boolean costsListenersTheirChanges(Manifest saved) {
+        return !epochs.isLarge(saved.heapBytes())
+                && ReplicaStart.group(setup, group).changes() != null
+                && !store.changesOf(saved).areComplete();
     }
 
     /** PBFT needs the state at each checkpoint that is not stable yet. Without it, the window might never move. */
