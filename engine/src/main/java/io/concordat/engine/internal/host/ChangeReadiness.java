@@ -167,7 +167,7 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
                 .thenApply(incarnation -> proposal.sign(signer, setup.cluster(), setup.self(), incarnation));
     }
 
-    /** No base could be written, so no member could join the next epoch. It is no condition, because the group serves. */
+    /** Without a base, no member could join the next epoch. This is no condition, because the group serves. */
     private static void requireUndamaged(GroupHost group) throws StartRefused {
         Replica replica = group.current.get();
         if (replica != null && replica.applier.stateIsDamaged()) {

@@ -129,8 +129,8 @@ public final class StateSaving {
                 .collect(Collectors.groupingBy(unsaved::get, TreeMap::new, Collectors.toList()))
                 .forEach((reason, names) -> LOG.warn(
                         "This stop has not saved the state of the groups {}, because {}. The next start executes their"
-                                + " logs again, so changed code could change acknowledged results. Deploy changed"
-                                + " code only as a new version() (docs/use/machine-failures.md).",
+                                + " logs again, so changed code could change acknowledged results. Deploy code that"
+                                + " changes results only as a new version() (docs/use/machine-failures.md).",
                         names,
                         reason));
     }

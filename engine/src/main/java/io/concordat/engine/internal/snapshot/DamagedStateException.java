@@ -8,8 +8,8 @@ import java.io.IOException;
  */
 public final class DamagedStateException extends IOException {
     public static final String MESSAGE =
-            "the state is damaged: a stored entry has changed in memory, so the log is kept"
-                    + " in place of a snapshot. If the state machine changes an array after passing it to Bytes.wrap, let it"
+            "the state is damaged: a stored entry has changed in memory, so the log is kept in place of a"
+                    + " snapshot. If the state machine changes an array after passing it to Bytes.wrap, let it"
                     + " store a copy, under the same version(). Then stop all members, and start that code with"
                     + " replay.accept = \"all\". Otherwise check this host's memory. First read \"A damaged state\" in"
                     + " docs/use/machine-failures.md";
