@@ -44,6 +44,7 @@ public final class ReplicationInvariants {
     private long executed;
     private final TreeMap<Integer, HardState> hardStates = new TreeMap<>();
     private final TreeMap<Integer, Long> snapshots = new TreeMap<>();
+    private final TreeMap<Integer, Long> boundaries = new TreeMap<>();
     private final Map<Long, Bytes> roots;
     private final SortedSet<Long> views = new TreeSet<>();
     private long calmView;
@@ -245,8 +246,11 @@ public final class ReplicationInvariants {
                 "compacted-is-committed",
                 () -> "node " + node + " marks a snapshot at " + snapshot.index() + ", executed up to " + applied);
         Long before = snapshots.put(node, snapshot.index());
+        Long begun = boundaries.put(node, start.boundary().index());
+        // The same snapshot is marked again only to free the entries that were kept for an absent voter.
+        boolean frees = !replacing && start.boundary().index() > (begun == null ? 0 : begun);
         checks.require(
-                before == null || snapshot.index() > before,
+                before == null || snapshot.index() > before || (snapshot.index() == before && frees),
                 "snapshots-go-forward",
                 () -> "node " + node + " marks a snapshot at " + snapshot.index() + " after one at " + before);
     }
@@ -262,6 +266,7 @@ public final class ReplicationInvariants {
     /** An incarnation starts with this snapshot, 0 for none. It may be an older one if the newest is damaged. */
     public void startedFrom(int node, long snapshotIndex) {
         snapshots.put(node, snapshotIndex);
+        boundaries.remove(node);
     }
 
     /** At the indexes of {@code damaged}, the simulator itself has made the states differ. */
