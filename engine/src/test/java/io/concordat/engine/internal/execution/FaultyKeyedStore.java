@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.execution;
 
+import java.util.ArrayList;
 import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
@@ -17,15 +18,24 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** A keyed store in memory, for one start without snapshots. One key cannot be read. */
-final class FaultyKeyedStore implements KeyedStore, StoreDatabase {
-    static final Bytes DAMAGED = Bytes.utf8("damaged");
+public final class FaultyKeyedStore implements KeyedStore, StoreDatabase {
+    public static final Bytes DAMAGED = Bytes.utf8("damaged");
 
-    private final NavigableMap<Bytes, Bytes> entries = new TreeMap<>();
+    /** The keys that were read from its snapshots. */
+public final List<Bytes> readFromViews = new ArrayList<>();
+
+public long nanosPerRead;
+public int openViews;
+
+private FaultyKeyedStore origin = this;
+private long clock;
+private final NavigableMap<Bytes, Bytes> entries = new TreeMap<>();
     private final StoreState state = new StoreState(this);
 
     @Override
     public Bytes get(Bytes key) throws IOException {
-        if (key.equals(DAMAGED)) {
+        if (!origin.equals(this)) { origin.readFromViews.add(key); }
+if (key.equals(DAMAGED)) {
             throw new IOException("a bad sector");
         }
         return entries.get(key);
@@ -60,7 +70,12 @@ final class FaultyKeyedStore implements KeyedStore, StoreDatabase {
     }
 
     @Override
-    public void close() {}
+    public void close() { origin.openViews -= origin.equals(this) ? 0 : 1; }
+
+@Override public long readClockNanos() {
+clock += nanosPerRead;
+return clock;
+}
 
     @Override
     public InputStream read(String checkpoint) {
@@ -90,6 +105,8 @@ final class FaultyKeyedStore implements KeyedStore, StoreDatabase {
     public EntrySource snapshot() {
         FaultyKeyedStore copy = new FaultyKeyedStore();
         copy.entries.putAll(entries);
+copy.origin = this;
+openViews++;
         return copy;
     }
 

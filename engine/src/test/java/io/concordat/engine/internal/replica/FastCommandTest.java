@@ -324,7 +324,7 @@ class FastCommandTest {
         }
     }
 
-    private static final class Unheard implements Applier.Listener {
+    static final class Unheard implements Applier.Listener {
         @Override
         public void ended(Handover handover, Configuration next) {}
 
