@@ -121,6 +121,13 @@ assertRefused(Concordat.inMemory().host("notes", OpeningAStore::new), "durableSt
 assertThatThrownBy(TestCluster.raft(1).host("notes", Note::new).hostType("tenant", name -> shared)::start).hasStackTraceContaining("one instance");
 }
 
+@Test void aTypeWhoseMachineDiffersByGroupIsRefusedInTheTrial() {
+try (TestCluster cluster = TestCluster.raft(1).host("notes", Note::new).hostType("tenant", name -> name.equals("odd") ? new Freezing() : new Note()).start()) {
+assertThatThrownBy(() -> cluster.createGroups("tenant", List.of("odd"))).hasMessageContaining("@ConcurrentReads");
+assertThat(cluster.createGroups("tenant", List.of("usual")).group("odd")).isEmpty();
+}
+}
+
 private static void assertRefused(NodeBuilder builder, String cause, String cure) {
 assertThatThrownBy(builder::start).hasMessageContainingAll("@ConcurrentReads", cause, cure);
 }

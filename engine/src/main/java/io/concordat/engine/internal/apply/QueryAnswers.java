@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.apply;
 
+import io.concordat.engine.internal.readers.QueryJob;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ReplicaContext;
@@ -170,7 +171,8 @@ final class QueryAnswers implements ReaderQueries.Rules {
             reply = noAnswer(query, ErrorCode.INTERNAL, String.valueOf(e.getMessage()));
         }
         long took = nanos.getAsLong();
-        query.took(took);
+        // Nobody waits behind a reader's long query, so it must not shrink the room for other clients.
+if (readers == null || took < QueryJob.LONG_NANOS) { query.took(took); }
         if (query.answer(reply)) {
             slowQueries.took(query, took);
         } else {

@@ -161,7 +161,7 @@ final class ReaderQueries {
                 rules.book(answer.call());
                 rules.reply(query, view.index, () -> machine.get().accept(answer, asked.check), () -> nanos);
             } else {
-                withoutAnswer(query, how, nanos);
+                withoutAnswer(query, how);
             }
         }
         if (freesView || freesPermit || asked.isLong) {
@@ -169,9 +169,9 @@ final class ReaderQueries {
         }
     }
 
-    private void withoutAnswer(PendingReads.Read query, ReaderJob.End how, long nanos) {
+    private void withoutAnswer(PendingReads.Read query, ReaderJob.End how) {
         if (how == ReaderJob.End.OVERDUE) {
-            query.took(nanos);
+            
             refuse(query, ErrorCode.BUSY, "the query has not ended in time; read less at once, or raise the timeout");
         } else if (how == ReaderJob.End.CANCELLED) {
             refuse(query, ErrorCode.NOT_LEADER, "this member is stopping");

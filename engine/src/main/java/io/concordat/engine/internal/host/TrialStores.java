@@ -61,7 +61,7 @@ final class TrialStores {
      */
     void open(GroupDefinition group, MachineSource machines, @Nullable Replica running)
             throws IOException, StartRefused {
-        DurableStore store = machines.store();
+        DurableStore store = machines.storeOfProposed();
         StoreCheckpoints keeper =
                 running == null ? trialCheckpoints() : running.context.store().checkpoints();
         if (store == null || keeper.runsOn(store)) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * a permit of its client. Without one it gives up its thread, and begins again when a permit is free.
  */
 public final class QueryJob extends ReaderJob {
-    private static final long LONG_NANOS = 100_000_000;
+    public static final long LONG_NANOS = 100_000_000;
 
     /** What a job needs of the query's sender. Any thread. */
     public interface Sender {

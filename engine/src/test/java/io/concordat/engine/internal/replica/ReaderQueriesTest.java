@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.runtime.Budget;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
@@ -189,6 +190,7 @@ IntStream.range(0, 20).forEach(id -> group.ask(id, "long"));
 
 assertThat(answersAfter("k")).hasSize(21).startsWith("short").containsOnly("short", "none");
 assertThat(most).hasValue(4);
+assertThat(group.backpressure).extracting("reads").isInstanceOfSatisfying(Budget.class, admitted -> assertThat(admitted.take(100)).isTrue());
 }
 
 @Test void idleReadersEnd() {

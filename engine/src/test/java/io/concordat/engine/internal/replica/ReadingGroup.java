@@ -69,7 +69,7 @@ final List<String> onReaders = new ArrayList<>();
 BiConsumer<String, KeyedState> inReader = (request, state) -> {};
 
 long clusterNanos;
-private final Backpressure backpressure = new Backpressure(Limits.DEFAULTS, new Budget(1 << 20), new GroupCounters());
+final Backpressure backpressure = new Backpressure(Limits.DEFAULTS, new Budget(1 << 20), new GroupCounters());
 private LogEntry last = LogChain.genesis(ContractNode.MAIN, ContractNode.GENESIS);
 private long commands;
 
