@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.apply;
 
-import io.concordat.engine.internal.readers.QueryJob;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ReplicaContext;
@@ -9,6 +8,7 @@ import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.intake.PendingReads;
+import io.concordat.engine.internal.readers.QueryJob;
 import io.concordat.engine.internal.usage.CallBooking;
 import io.concordat.engine.internal.usage.TimedCall;
 import io.concordat.error.ErrorCode;
@@ -172,7 +172,9 @@ final class QueryAnswers implements ReaderQueries.Rules {
         }
         long took = nanos.getAsLong();
         // Nobody waits behind a reader's long query, so it must not shrink the room for other clients.
-if (readers == null || took < QueryJob.LONG_NANOS) { query.took(took); }
+        if (readers == null || took < QueryJob.LONG_NANOS) {
+            query.took(took);
+        }
         if (query.answer(reply)) {
             slowQueries.took(query, took);
         } else {

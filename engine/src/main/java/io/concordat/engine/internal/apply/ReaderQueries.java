@@ -171,7 +171,7 @@ final class ReaderQueries {
 
     private void withoutAnswer(PendingReads.Read query, ReaderJob.End how) {
         if (how == ReaderJob.End.OVERDUE) {
-            
+
             refuse(query, ErrorCode.BUSY, "the query has not ended in time; read less at once, or raise the timeout");
         } else if (how == ReaderJob.End.CANCELLED) {
             refuse(query, ErrorCode.NOT_LEADER, "this member is stopping");

@@ -81,19 +81,22 @@ public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls,
     }
 
     /** As {@link StateMachine#durableStore}. Throws {@link MachineFailure}. */
-    public @Nullable DurableStore store() { return storeOf(create()); }
+    public @Nullable DurableStore store() {
+        return storeOf(create());
+    }
 
-/** As {@link #store}, in a trial. A type may give this group another machine than was checked at hosting. */
-public @Nullable DurableStore storeOfProposed() {
-StateMachine machine = create();
-checkReaders(machine);
-return storeOf(machine);
-}
+    /** As {@link #store}, in a trial. A type may give this group another machine than was checked at hosting. */
+    public @Nullable DurableStore storeOfProposed() {
+        StateMachine machine = create();
+        checkReaders(machine);
+        return storeOf(machine);
+    }
 
-private @Nullable DurableStore storeOf(StateMachine machine) {
-        
+    private @Nullable DurableStore storeOf(StateMachine machine) {
+
         return calls.reading("durableStore", () -> Optional.ofNullable(machine.durableStore()))
-                .orElse(null);}
+                .orElse(null);
+    }
 
     /**
      * Opens a machine that is thrown away, and that reads {@code store} while the group's machine may write it. Throws

@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.execution;
 
-import java.util.ArrayList;
 import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
@@ -12,6 +11,7 @@ import io.concordat.engine.internal.store.StoreState;
 import io.concordat.engine.internal.store.StoreTotals;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -22,20 +22,22 @@ public final class FaultyKeyedStore implements KeyedStore, StoreDatabase {
     public static final Bytes DAMAGED = Bytes.utf8("damaged");
 
     /** The keys that were read from its snapshots. */
-public final List<Bytes> readFromViews = new ArrayList<>();
+    public final List<Bytes> readFromViews = new ArrayList<>();
 
-public long nanosPerRead;
-public int openViews;
+    public long nanosPerRead;
+    public int openViews;
 
-private FaultyKeyedStore origin = this;
-private long clock;
-private final NavigableMap<Bytes, Bytes> entries = new TreeMap<>();
+    private FaultyKeyedStore origin = this;
+    private long clock;
+    private final NavigableMap<Bytes, Bytes> entries = new TreeMap<>();
     private final StoreState state = new StoreState(this);
 
     @Override
     public Bytes get(Bytes key) throws IOException {
-        if (!origin.equals(this)) { origin.readFromViews.add(key); }
-if (key.equals(DAMAGED)) {
+        if (!origin.equals(this)) {
+            origin.readFromViews.add(key);
+        }
+        if (key.equals(DAMAGED)) {
             throw new IOException("a bad sector");
         }
         return entries.get(key);
@@ -70,12 +72,15 @@ if (key.equals(DAMAGED)) {
     }
 
     @Override
-    public void close() { origin.openViews -= origin.equals(this) ? 0 : 1; }
+    public void close() {
+        origin.openViews -= origin.equals(this) ? 0 : 1;
+    }
 
-@Override public long readClockNanos() {
-clock += nanosPerRead;
-return clock;
-}
+    @Override
+    public long readClockNanos() {
+        clock += nanosPerRead;
+        return clock;
+    }
 
     @Override
     public InputStream read(String checkpoint) {
@@ -105,8 +110,8 @@ return clock;
     public EntrySource snapshot() {
         FaultyKeyedStore copy = new FaultyKeyedStore();
         copy.entries.putAll(entries);
-copy.origin = this;
-openViews++;
+        copy.origin = this;
+        openViews++;
         return copy;
     }
 

@@ -1,204 +1,236 @@
 package io.concordat.engine.internal.replica;
 
-import io.concordat.runtime.Budget;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import io.concordat.bytes.Bytes;
-import java.util.Collections;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.util.stream.IntStream;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.concordat.api.KeyedState;
-import java.util.List;
-import org.jspecify.annotations.NullMarked;
+import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.context.Outvoted;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.concordat.engine.internal.store.StoreState;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import io.concordat.engine.internal.execution.FaultyKeyedStore;
+import io.concordat.engine.internal.store.StoreState;
+import io.concordat.runtime.Budget;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** What becomes of a query when other things happen between its view and its answer. */
 @NullMarked
 class ReaderQueriesTest {
-private static final Bytes KEY = Bytes.utf8("k");
+    private static final Bytes KEY = Bytes.utf8("k");
 
-private ReadingGroup group = new ReadingGroup(true);
+    private ReadingGroup group = new ReadingGroup(true);
 
-private void during(String query, Consumer<KeyedState> action) {
-group.inReader = (request, state) -> { if (request.equals(query)) { action.accept(state); } };
-}
+    private void during(String query, Consumer<KeyedState> action) {
+        group.inReader = (request, state) -> {
+            if (request.equals(query)) {
+                action.accept(state);
+            }
+        };
+    }
 
-private List<String> answersAfter(String query) {
-group.ask(group.answers().size() + 100L, query);
-group.runReaders();
-return group.answers();
-}
+    private List<String> answersAfter(String query) {
+        group.ask(group.answers().size() + 100L, query);
+        group.runReaders();
+        return group.answers();
+    }
 
-@ParameterizedTest
-@ValueSource(booleans = {false, true})
-void eachQuerySeesTheStateAndTheTimeAtWhichItWasDue(boolean onDisk) {
-group = new ReadingGroup(onDisk);
-group.run("k=1");
-group.ask(1, "k");
-group.ask(2, "time");
-String time = Long.toString(group.clusterNanos);
-group.run("k=2");
-group.ask(3, "k");
-group.run("k=3");
-assertThat(group.answers()).isEmpty();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eachQuerySeesTheStateAndTheTimeAtWhichItWasDue(boolean onDisk) {
+        group = new ReadingGroup(onDisk);
+        group.run("k=1");
+        group.ask(1, "k");
+        group.ask(2, "time");
+        String time = Long.toString(group.clusterNanos);
+        group.run("k=2");
+        group.ask(3, "k");
+        group.run("k=3");
+        assertThat(group.answers()).isEmpty();
 
-group.runReaders();
+        group.runReaders();
 
-assertThat(group.answers()).containsExactly("1", time, "2");
-assertThat(group.onReaders).containsExactly("open", "k", "time", "k");
-assertThat(group.callsOf("query")).isEqualTo(3);
-assertThat(group.store.openViews).isZero();
-}
+        assertThat(group.answers()).containsExactly("1", time, "2");
+        assertThat(group.onReaders).containsExactly("open", "k", "time", "k");
+        assertThat(group.callsOf("query")).isEqualTo(3);
+        assertThat(group.store.openViews).isZero();
+    }
 
-@Test void fastAndForbiddenQueriesReachNoReader() {
-group = new ReadingGroup(false);
-group.ask(1, "fast");
+    @Test
+    void fastAndForbiddenQueriesReachNoReader() {
+        group = new ReadingGroup(false);
+        group.ask(1, "fast");
 
-assertThat(answersAfter("secret")).containsExactly("none", "WRONG_IDENTITY");
-assertThat(group.onReaders).isEmpty();
-}
+        assertThat(answersAfter("secret")).containsExactly("none", "WRONG_IDENTITY");
+        assertThat(group.onReaders).isEmpty();
+    }
 
-@Test void theWritesOfOpenAreDroppedAndAQueryCannotWrite() {
-during("open", state -> state.put(KEY, KEY));
-answersAfter("k");
-during("k", state -> state.put(KEY, KEY));
+    @Test
+    void theWritesOfOpenAreDroppedAndAQueryCannotWrite() {
+        during("open", state -> state.put(KEY, KEY));
+        answersAfter("k");
+        during("k", state -> state.put(KEY, KEY));
 
-assertThat(answersAfter("k")).containsExactly("none", "INTERNAL");
-assertThat(group.parts.counters.failures.failedCalls()).isEqualTo(1);
-}
+        assertThat(answersAfter("k")).containsExactly("none", "INTERNAL");
+        assertThat(group.parts.counters.failures.failedCalls()).isEqualTo(1);
+    }
 
-@Test void theExecutingInstanceAnswersIfNoReaderOpens() {
-group.run("k=1");
-during("open", state -> { throw new NoClassDefFoundError("planned"); });
+    @Test
+    void theExecutingInstanceAnswersIfNoReaderOpens() {
+        group.run("k=1");
+        during("open", state -> {
+            throw new NoClassDefFoundError("planned");
+        });
 
-assertThat(answersAfter("k")).containsExactly("1");
-}
+        assertThat(answersAfter("k")).containsExactly("1");
+    }
 
-@Test void aDamagedEntryFailsTheStoreAsWithoutReaders() {
-assertThat(answersAfter(FaultyKeyedStore.DAMAGED.toUtf8())).containsExactly("INTERNAL");
-assertThat(((StoreState) group.store.state()).failure()).hasMessage("a bad sector");
-}
+    @Test
+    void aDamagedEntryFailsTheStoreAsWithoutReaders() {
+        assertThat(answersAfter(FaultyKeyedStore.DAMAGED.toUtf8())).containsExactly("INTERNAL");
+        assertThat(((StoreState) group.store.state()).failure()).hasMessage("a bad sector");
+    }
 
-@Test void aQueryMayUseItsWholeTimeoutAndItsCopiesAreNotRun() {
-during("k", state -> {
-group.stage.advance(ReadingGroup.TIMEOUT.minusSeconds(1));
-group.ask(1, "k");
-});
-group.ask(1, "k");
-group.runReaders();
-group.ask(1, "k");
+    @Test
+    void aQueryMayUseItsWholeTimeoutAndItsCopiesAreNotRun() {
+        during("k", state -> {
+            group.stage.advance(ReadingGroup.TIMEOUT.minusSeconds(1));
+            group.ask(1, "k");
+        });
+        group.ask(1, "k");
+        group.runReaders();
+        group.ask(1, "k");
 
-assertThat(group.answers()).containsExactly("none", "REPLY_DROPPED");
-assertThat(group.onReaders).containsOnlyOnce("k");
-}
+        assertThat(group.answers()).containsExactly("none", "REPLY_DROPPED");
+        assertThat(group.onReaders).containsOnlyOnce("k");
+    }
 
-@Test void aReadAfterTheDeadlineVoidsTheAnswerEvenIfTheHandlerCatchesIt() {
-List<RuntimeException> caught = new ArrayList<>();
-during("time", state -> {
-group.stage.advance(ReadingGroup.TIMEOUT);
-try { state.get(KEY); } catch (RuntimeException e) { caught.add(e); }
-});
+    @Test
+    void aReadAfterTheDeadlineVoidsTheAnswerEvenIfTheHandlerCatchesIt() {
+        List<RuntimeException> caught = new ArrayList<>();
+        during("time", state -> {
+            group.stage.advance(ReadingGroup.TIMEOUT);
+            try {
+                state.get(KEY);
+            } catch (RuntimeException e) {
+                caught.add(e);
+            }
+        });
 
-assertThat(answersAfter("time")).containsExactly("BUSY");
-assertThat(caught).hasSize(1);
-assertThat(group.callsOf("query")).isEqualTo(1);
-assertThat(group.store.openViews).isZero();
-}
+        assertThat(answersAfter("time")).containsExactly("BUSY");
+        assertThat(caught).hasSize(1);
+        assertThat(group.callsOf("query")).isEqualTo(1);
+        assertThat(group.store.openViews).isZero();
+    }
 
-@ParameterizedTest
-@ValueSource(booleans = {false, true})
-void aStateThatWasOutvotedMeanwhileGivesNoAnswer(boolean confirmedAgain) {
-during("k", state -> {
-group.parts.standing.outvoted(new Outvoted(List.of(2, 3), 2));
-if (confirmedAgain) { group.parts.standing.confirmed(2, 0, 2); }
-});
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStateThatWasOutvotedMeanwhileGivesNoAnswer(boolean confirmedAgain) {
+        during("k", state -> {
+            group.parts.standing.outvoted(new Outvoted(List.of(2, 3), 2));
+            if (confirmedAgain) {
+                group.parts.standing.confirmed(2, 0, 2);
+            }
+        });
 
-assertThat(answersAfter("k")).containsExactly("NOT_LEADER");
-}
+        assertThat(answersAfter("k")).containsExactly("NOT_LEADER");
+    }
 
-@Test void aHandoverRefusesTheQueriesOfReadersWithoutWaitingForThem() {
-group.ask(1, "k");
-group.applier.leave(false, state -> {});
-group.stage.settle();
-assertThat(group.store.openViews).isZero();
-group.runReaders();
+    @Test
+    void aHandoverRefusesTheQueriesOfReadersWithoutWaitingForThem() {
+        group.ask(1, "k");
+        group.applier.leave(false, state -> {});
+        group.stage.settle();
+        assertThat(group.store.openViews).isZero();
+        group.runReaders();
 
-assertThat(group.answers()).containsExactly("NOT_LEADER");
-}
+        assertThat(group.answers()).containsExactly("NOT_LEADER");
+    }
 
-@Test void theViewsOfReadersAreReleasedBeforeASnapshotIsLoaded() {
-group.ask(1, "k");
-group.applier.swap(() -> { throw new IllegalStateException("open views: " + group.store.openViews); }, () -> {});
+    @Test
+    void theViewsOfReadersAreReleasedBeforeASnapshotIsLoaded() {
+        group.ask(1, "k");
+        group.applier.swap(
+                () -> {
+                    throw new IllegalStateException("open views: " + group.store.openViews);
+                },
+                () -> {});
 
-assertThatThrownBy(group.stage::settle).hasMessageContaining("open views: 0");
-assertThat(group.answers()).containsExactly("NOT_LEADER");
-}
+        assertThatThrownBy(group.stage::settle).hasMessageContaining("open views: 0");
+        assertThat(group.answers()).containsExactly("NOT_LEADER");
+    }
 
-@Test void oneClientPinsFewViewsAndItsFurtherQueriesWait() {
-for (int i = 0; i < 40; i++) {
-group.run("k=" + i);
-group.ask(i, "k");
-}
-assertThat(group.store.openViews).isEqualTo(16);
-group.ask(new FakeClient(ContractNode.OTHER_CLIENT), 1, "k");
-assertThat(group.store.openViews).isEqualTo(17);
+    @Test
+    void oneClientPinsFewViewsAndItsFurtherQueriesWait() {
+        for (int i = 0; i < 40; i++) {
+            group.run("k=" + i);
+            group.ask(i, "k");
+        }
+        assertThat(group.store.openViews).isEqualTo(16);
+        group.ask(new FakeClient(ContractNode.OTHER_CLIENT), 1, "k");
+        assertThat(group.store.openViews).isEqualTo(17);
 
-group.runReaders();
+        group.runReaders();
 
-assertThat(group.answers()).hasSize(40).startsWith("0", "1").endsWith("39", "39");
-assertThat(group.store.openViews).isZero();
-}
+        assertThat(group.answers()).hasSize(40).startsWith("0", "1").endsWith("39", "39");
+        assertThat(group.store.openViews).isZero();
+    }
 
-@Test void blockedQueriesOfOneClientLeaveThreadsForAnother() {
-FakeClient other = new FakeClient(ContractNode.OTHER_CLIENT);
-List<Integer> blockedAndAnswered = new ArrayList<>();
-during("blocked", state -> {
-group.runReaders();
-if (blockedAndAnswered.isEmpty()) {
-blockedAndAnswered.add(Collections.frequency(group.onReaders, "blocked"));
-group.ask(other, 1, "k");
-group.runReaders();
-blockedAndAnswered.add(other.answers().size());
-}
-});
-IntStream.range(0, 40).forEach(id -> group.ask(id, "blocked"));
-group.runReaders();
+    @Test
+    void blockedQueriesOfOneClientLeaveThreadsForAnother() {
+        FakeClient other = new FakeClient(ContractNode.OTHER_CLIENT);
+        List<Integer> blockedAndAnswered = new ArrayList<>();
+        during("blocked", state -> {
+            group.runReaders();
+            if (blockedAndAnswered.isEmpty()) {
+                blockedAndAnswered.add(Collections.frequency(group.onReaders, "blocked"));
+                group.ask(other, 1, "k");
+                group.runReaders();
+                blockedAndAnswered.add(other.answers().size());
+            }
+        });
+        IntStream.range(0, 40).forEach(id -> group.ask(id, "blocked"));
+        group.runReaders();
 
-assertThat(blockedAndAnswered).containsExactly(16, 1);
-assertThat(group.answers()).hasSize(40).containsOnly("none");
-}
+        assertThat(blockedAndAnswered).containsExactly(16, 1);
+        assertThat(group.answers()).hasSize(40).containsOnly("none");
+    }
 
-@Test void longQueriesTakeTurnsAndLeaveRoomForShortOnesOfTheSameClient() {
-group.run("k=short");
-AtomicInteger running = new AtomicInteger();
-AtomicInteger most = new AtomicInteger();
-during("long", state -> {
-group.stage.advance(Duration.ofMillis(101));
-state.get(KEY);
-most.accumulateAndGet(running.incrementAndGet(), Math::max);
-group.runReaders();
-running.decrementAndGet();
-});
-IntStream.range(0, 20).forEach(id -> group.ask(id, "long"));
+    @Test
+    void longQueriesTakeTurnsAndLeaveRoomForShortOnesOfTheSameClient() {
+        group.run("k=short");
+        AtomicInteger running = new AtomicInteger();
+        AtomicInteger most = new AtomicInteger();
+        during("long", state -> {
+            group.stage.advance(Duration.ofMillis(101));
+            state.get(KEY);
+            most.accumulateAndGet(running.incrementAndGet(), Math::max);
+            group.runReaders();
+            running.decrementAndGet();
+        });
+        IntStream.range(0, 20).forEach(id -> group.ask(id, "long"));
 
-assertThat(answersAfter("k")).hasSize(21).startsWith("short").containsOnly("short", "none");
-assertThat(most).hasValue(4);
-assertThat(group.backpressure).extracting("reads").isInstanceOfSatisfying(Budget.class, admitted -> assertThat(admitted.take(100)).isTrue());
-}
+        assertThat(answersAfter("k")).hasSize(21).startsWith("short").containsOnly("short", "none");
+        assertThat(most).hasValue(4);
+        assertThat(group.backpressure).extracting("reads").isInstanceOfSatisfying(Budget.class, admitted -> assertThat(
+                        admitted.take(100))
+                .isTrue());
+    }
 
-@Test void idleReadersEnd() {
-answersAfter("a");
-answersAfter("b");
-group.stage.advance(Duration.ofSeconds(11));
-answersAfter("c");
+    @Test
+    void idleReadersEnd() {
+        answersAfter("a");
+        answersAfter("b");
+        group.stage.advance(Duration.ofSeconds(11));
+        answersAfter("c");
 
-assertThat(group.onReaders).containsExactly("open", "a", "b", "open", "c");
-}
+        assertThat(group.onReaders).containsExactly("open", "a", "b", "open", "c");
+    }
 }

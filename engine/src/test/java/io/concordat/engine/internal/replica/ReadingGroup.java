@@ -1,176 +1,251 @@
 package io.concordat.engine.internal.replica;
 
-import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.api.Access;
-import io.concordat.engine.internal.apply.Applier;
-import java.util.ArrayList;
-import io.concordat.engine.internal.intake.Backpressure;
-import io.concordat.batch.Batch;
-import java.util.function.BiConsumer;
-import io.concordat.runtime.Budget;
-import io.concordat.batch.Bundle;
-import io.concordat.bytes.Bytes;
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.ConcurrentReads;
-import io.concordat.engine.internal.context.ConfirmedStates;
-import java.time.Duration;
-import io.concordat.change.internal.EpochSettings;
-import io.concordat.change.internal.EpochStart;
-import io.concordat.engine.internal.epoch.FixedEpoch;
-import io.concordat.engine.internal.context.GroupCounters;
-import io.concordat.engine.internal.host.GroupOpener;
-import io.concordat.engine.internal.context.GroupParts;
-import io.concordat.engine.HostSetup;
 import io.concordat.api.KeyedState;
-import io.concordat.config.Limits;
-import java.util.List;
-import io.concordat.batch.LogEntry;
-import io.concordat.runtime.internal.MachineOnDisk;
-import io.concordat.engine.internal.context.NodeParts;
-import org.jspecify.annotations.NullMarked;
-import java.util.Objects;
-import io.concordat.engine.internal.context.OpenedGroup;
-import io.concordat.engine.internal.peers.PeerTraffic;
-import io.concordat.engine.internal.intake.PendingReads;
 import io.concordat.api.Query;
-import io.concordat.runtime.internal.ReadAhead;
-import io.concordat.engine.internal.context.ReplicaContext;
-import io.concordat.change.internal.Revisions;
-import io.concordat.change.internal.RightsTable;
-import io.concordat.config.Settings;
-import io.concordat.engine.internal.context.SharedByGroups;
-import io.concordat.error.StartRefused;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateRequests;
-import java.util.function.Supplier;
 import io.concordat.api.TypedStateMachine;
-import io.concordat.engine.internal.execution.FaultyKeyedStore;
-import io.concordat.engine.disk.InMemoryDisk;
-import io.concordat.engine.internal.intake.PendingBundles.Routes;
+import io.concordat.batch.Batch;
+import io.concordat.batch.Bundle;
+import io.concordat.batch.LogEntry;
+import io.concordat.batch.LogEntry.LogChain;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
+import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.RightsTable;
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.disk.InMemoryDisk;
+import io.concordat.engine.internal.apply.Applier;
+import io.concordat.engine.internal.context.ConfirmedStates;
+import io.concordat.engine.internal.context.GroupCounters;
+import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.NodeParts;
+import io.concordat.engine.internal.context.OpenedGroup;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.SharedByGroups;
+import io.concordat.engine.internal.epoch.FixedEpoch;
+import io.concordat.engine.internal.execution.FaultyKeyedStore;
+import io.concordat.engine.internal.host.GroupOpener;
+import io.concordat.engine.internal.intake.Backpressure;
+import io.concordat.engine.internal.intake.PendingBundles.Routes;
+import io.concordat.engine.internal.intake.PendingReads;
+import io.concordat.engine.internal.peers.PeerTraffic;
+import io.concordat.error.StartRefused;
+import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.MachineOnDisk;
+import io.concordat.runtime.internal.ReadAhead;
 import io.concordat.transport.Frame;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
 /** An applier whose machine has readers. They run only in {@link #runReaders}, on the test's thread. */
 @NullMarked
 final class ReadingGroup {
-static final Duration TIMEOUT = Duration.ofSeconds(10);
-static final Duration RETENTION = Duration.ofMinutes(1);
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
+    static final Duration RETENTION = Duration.ofMinutes(1);
 
-final StepStage stage = new StepStage();
-final FaultyKeyedStore store = new FaultyKeyedStore();
-final FakeClient client = new FakeClient(ContractNode.CLIENT);
-final GroupParts parts;
-final Applier applier;
+    final StepStage stage = new StepStage();
+    final FaultyKeyedStore store = new FaultyKeyedStore();
+    final FakeClient client = new FakeClient(ContractNode.CLIENT);
+    final GroupParts parts;
+    final Applier applier;
 
-/** The calls that readers have got. */
-final List<String> onReaders = new ArrayList<>();
+    /** The calls that readers have got. */
+    final List<String> onReaders = new ArrayList<>();
 
-/** Runs at the beginning of those calls. */
-BiConsumer<String, KeyedState> inReader = (request, state) -> {};
+    /** Runs at the beginning of those calls. */
+    BiConsumer<String, KeyedState> inReader = (request, state) -> {};
 
-long clusterNanos;
-final Backpressure backpressure = new Backpressure(Limits.DEFAULTS, new Budget(1 << 20), new GroupCounters());
-private LogEntry last = LogChain.genesis(ContractNode.MAIN, ContractNode.GENESIS);
-private long commands;
+    long clusterNanos;
+    final Backpressure backpressure = new Backpressure(Limits.DEFAULTS, new Budget(1 << 20), new GroupCounters());
+    private LogEntry last = LogChain.genesis(ContractNode.MAIN, ContractNode.GENESIS);
+    private long commands;
 
-/** A command is "key=value", with a request id if it begins with '#'. A query is a key. */
-@ConcurrentReads
-@SuppressWarnings("NullAway.Init")
-private final class Values extends TypedStateMachine<String, String> {
-private KeyedState state;
-private StateRequests<String, String> ids;
+    /** A command is "key=value", with a request id if it begins with '#'. A query is a key. */
+    @ConcurrentReads
+    @SuppressWarnings("NullAway.Init")
+    private final class Values extends TypedStateMachine<String, String> {
+        private KeyedState state;
+        private StateRequests<String, String> ids;
 
-Values() { super(new Codec.Pair<>(Codec.UTF8, Codec.UTF8)); }
+        Values() {
+            super(new Codec.Pair<>(Codec.UTF8, Codec.UTF8));
+        }
 
-@Override public void open(KeyedState opened) {
-state = opened;
-ids = new StateRequests<>(opened, "ids", this, RETENTION);
-called("open");
-}
+        @Override
+        public void open(KeyedState opened) {
+            state = opened;
+            ids = new StateRequests<>(opened, "ids", this, RETENTION);
+            called("open");
+        }
 
-private void called(String request) {
-if (state instanceof ReadAhead) {
-onReaders.add(request);
-inReader.accept(request, state);
-}
-}
+        private void called(String request) {
+            if (state instanceof ReadAhead) {
+                onReaders.add(request);
+                inReader.accept(request, state);
+            }
+        }
 
-@Override protected String execute(String command, Command context) {
-called(command);
-String[] pair = command.split("=", -1);
-state.put(Bytes.utf8(pair[0]), Bytes.utf8(pair[1]));
-return command.startsWith("#") ? ids.once(command, context, "", () -> "") : "";
-}
+        @Override
+        protected String execute(String command, Command context) {
+            called(command);
+            String[] pair = command.split("=", -1);
+            state.put(Bytes.utf8(pair[0]), Bytes.utf8(pair[1]));
+            return command.startsWith("#") ? ids.once(command, context, "", () -> "") : "";
+        }
 
-@Override protected String answer(String query, Query context) {
-called(query);
-return query.equals("time") ? Long.toString(context.clusterNanos()) : Objects.requireNonNullElse(state.get(Bytes.utf8(query)), Bytes.utf8("none")).toUtf8();
-}
+        @Override
+        protected String answer(String query, Query context) {
+            called(query);
+            return query.equals("time")
+                    ? Long.toString(context.clusterNanos())
+                    : Objects.requireNonNullElse(state.get(Bytes.utf8(query)), Bytes.utf8("none"))
+                            .toUtf8();
+        }
 
-@Override protected Access commandAccess(String command) { return command.startsWith("secret") ? Access.WRITE_ALL : Access.NONE; }
+        @Override
+        protected Access commandAccess(String command) {
+            return command.startsWith("secret") ? Access.WRITE_ALL : Access.NONE;
+        }
 
-@Override protected Access queryAccess(String query) { return commandAccess(query); }
+        @Override
+        protected Access queryAccess(String query) {
+            return commandAccess(query);
+        }
 
-@Override public boolean isFast(Bytes request) { return request.toUtf8().equals("fast"); }
+        @Override
+        public boolean isFast(Bytes request) {
+            return request.toUtf8().equals("fast");
+        }
 
-@Override public void settled(long index, long nanos) { called("settled"); }
-}
+        @Override
+        public void settled(long index, long nanos) {
+            called("settled");
+        }
+    }
 
-@SuppressWarnings("NullAway") // An applier needs no transport, keys or log writer.
-ReadingGroup(boolean onDisk) {
-Supplier<StateMachine> machines = () -> onDisk ? new MachineOnDisk("main", new Values(), () -> store) : new Values();
-EpochStart plain = EpochStart.PLAIN;
-RightsTable rights = RightsTable.NONE.with(client.clientKey(), List.of(new RightsTable.Grant(0, Bytes.utf8("public"), true)));
-EpochStart epoch = new EpochStart(Revisions.NEWEST, 0, plain.stateBytes(), 0, plain.firstIndex(), 0, rights, plain.priorities(), plain.owners(), List.of(), plain.names());
-HostSetup setup = new HostSetup(1, ContractNode.CLUSTER, ContractNode.GENESIS, false, EpochSettings.encode(epoch, Settings.NONE), Limits.DEFAULTS, new ScriptedProtocol.Factory(""),
-List.of(new HostSetup.HostedGroup(0, "main", machines)), new InMemoryDisk(), null, stage, null, new Ed25519Verifier(), null);
-try {
-FixedEpoch epochs = new FixedEpoch(setup);
-OpenedGroup opened = new GroupOpener(setup, epochs, 1).openAll().get(0);
-NodeParts node = new NodeParts(setup, epochs, null, stage.newLoop("read"), null, new SharedByGroups(setup), new ConfirmedStates(setup.disk(), stage), reason -> {});
-parts = new GroupParts(node, opened, new PeerTraffic(node, opened.known()));
-applier = new Applier(new ReplicaContext(parts, opened.start()), opened.start(), new Routes(Limits.DEFAULTS), new FastCommandTest.Unheard());
-} catch (StartRefused e) { throw new AssertionError(e); }
-applier.apply(List.of(last));
-commit(ContractNode.open(ContractNode.CLIENT));
-}
+    @SuppressWarnings("NullAway") // An applier needs no transport, keys or log writer.
+    ReadingGroup(boolean onDisk) {
+        Supplier<StateMachine> machines =
+                () -> onDisk ? new MachineOnDisk("main", new Values(), () -> store) : new Values();
+        EpochStart plain = EpochStart.PLAIN;
+        RightsTable rights = RightsTable.NONE.with(
+                client.clientKey(), List.of(new RightsTable.Grant(0, Bytes.utf8("public"), true)));
+        EpochStart epoch = new EpochStart(
+                Revisions.NEWEST,
+                0,
+                plain.stateBytes(),
+                0,
+                plain.firstIndex(),
+                0,
+                rights,
+                plain.priorities(),
+                plain.owners(),
+                List.of(),
+                plain.names());
+        HostSetup setup = new HostSetup(
+                1,
+                ContractNode.CLUSTER,
+                ContractNode.GENESIS,
+                false,
+                EpochSettings.encode(epoch, Settings.NONE),
+                Limits.DEFAULTS,
+                new ScriptedProtocol.Factory(""),
+                List.of(new HostSetup.HostedGroup(0, "main", machines)),
+                new InMemoryDisk(),
+                null,
+                stage,
+                null,
+                new Ed25519Verifier(),
+                null);
+        try {
+            FixedEpoch epochs = new FixedEpoch(setup);
+            OpenedGroup opened = new GroupOpener(setup, epochs, 1).openAll().get(0);
+            NodeParts node = new NodeParts(
+                    setup,
+                    epochs,
+                    null,
+                    stage.newLoop("read"),
+                    null,
+                    new SharedByGroups(setup),
+                    new ConfirmedStates(setup.disk(), stage),
+                    reason -> {});
+            parts = new GroupParts(node, opened, new PeerTraffic(node, opened.known()));
+            applier = new Applier(
+                    new ReplicaContext(parts, opened.start()),
+                    opened.start(),
+                    new Routes(Limits.DEFAULTS),
+                    new FastCommandTest.Unheard());
+        } catch (StartRefused e) {
+            throw new AssertionError(e);
+        }
+        applier.apply(List.of(last));
+        commit(ContractNode.open(ContractNode.CLIENT));
+    }
 
-void run(String... batch) {
-commit(ContractNode.commands(ContractNode.CLIENT, commands + 1, batch));
-commands += batch.length;
-}
+    void run(String... batch) {
+        commit(ContractNode.commands(ContractNode.CLIENT, commands + 1, batch));
+        commands += batch.length;
+    }
 
-private void commit(Bundle bundle) {
-last = LogChain.append(last.hash(), 1, Batch.of(last.index() + 1, ++clusterNanos, 0, List.of(bundle)), ContractNode.MAIN);
-applier.apply(List.of(last));
-stage.settle();
-}
+    private void commit(Bundle bundle) {
+        last = LogChain.append(
+                last.hash(), 1, Batch.of(last.index() + 1, ++clusterNanos, 0, List.of(bundle)), ContractNode.MAIN);
+        applier.apply(List.of(last));
+        stage.settle();
+    }
 
-void ask(long id, String query) { ask(client, id, query); }
+    void ask(long id, String query) {
+        ask(client, id, query);
+    }
 
-void ask(FakeClient from, long id, String query) {
-long now = stage.clock().monotonicNanos();
-applier.read(last.index(), List.of(new PendingReads.Read(from, id, Bytes.utf8(query), now + TIMEOUT.toNanos() / 2, now + TIMEOUT.toNanos(), backpressure.enter(from.clientKey()))));
-stage.settle();
-}
+    void ask(FakeClient from, long id, String query) {
+        long now = stage.clock().monotonicNanos();
+        applier.read(
+                last.index(),
+                List.of(new PendingReads.Read(
+                        from,
+                        id,
+                        Bytes.utf8(query),
+                        now + TIMEOUT.toNanos() / 2,
+                        now + TIMEOUT.toNanos(),
+                        backpressure.enter(from.clientKey()))));
+        stage.settle();
+    }
 
-void runReaders() {
-stage.advance(Duration.ofMillis(2));
-stage.runDetached();
-}
+    void runReaders() {
+        stage.advance(Duration.ofMillis(2));
+        stage.runDetached();
+    }
 
-/** The texts or error codes that {@link #client} has got. */
-List<String> answers() {
-List<String> all = new ArrayList<>();
-for (Frame frame : client.frames(Frame.Kind.QUERY_REPLY)) {
-String error = client.answers().get(all.size()).getError();
-all.add(error.isEmpty() ? frame.joinedPayload().toUtf8().substring(1) : error);
-}
-return all;
-}
+    /** The texts or error codes that {@link #client} has got. */
+    List<String> answers() {
+        List<String> all = new ArrayList<>();
+        for (Frame frame : client.frames(Frame.Kind.QUERY_REPLY)) {
+            String error = client.answers().get(all.size()).getError();
+            all.add(error.isEmpty() ? frame.joinedPayload().toUtf8().substring(1) : error);
+        }
+        return all;
+    }
 
-/** As the metrics count them. */
-long callsOf(String method) {
-return parts.node.shared().usage.calls.byKind().entrySet().stream().filter(row -> row.getKey().method().equals(method)).mapToLong(row -> row.getValue().count()).sum();
-}
+    /** As the metrics count them. */
+    long callsOf(String method) {
+        return parts.node.shared().usage.calls.byKind().entrySet().stream()
+                .filter(row -> row.getKey().method().equals(method))
+                .mapToLong(row -> row.getValue().count())
+                .sum();
+    }
 }

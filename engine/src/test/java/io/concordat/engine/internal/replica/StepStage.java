@@ -22,7 +22,7 @@ public final class StepStage implements HostRuntime, ContractNode.Stage {
             new PriorityQueue<>(Comparator.comparingLong(Alarm::at).thenComparingLong(Alarm::order));
     private final ArrayDeque<Runnable> held = new ArrayDeque<>();
     private final ArrayDeque<Runnable> detached = new ArrayDeque<>();
-private String heldLoop = "";
+    private String heldLoop = "";
     private long nanos = 1;
     private long alarmsSoFar;
     private int depth;
@@ -63,14 +63,19 @@ private String heldLoop = "";
     }
 
     /** Its tasks wait for {@link #runDetached}. */
-@Override public Executor newDetachedPool(String name) { return detached::add; }
+    @Override
+    public Executor newDetachedPool(String name) {
+        return detached::add;
+    }
 
-/** A detached task may call this too. It then stands for a thread that is blocked while the others run. */
-void runDetached() {
-for (settle(); !detached.isEmpty(); settle()) { detached.remove().run(); }
-}
+    /** A detached task may call this too. It then stands for a thread that is blocked while the others run. */
+    void runDetached() {
+        for (settle(); !detached.isEmpty(); settle()) {
+            detached.remove().run();
+        }
+    }
 
-/** Lets time pass; timers that are due fire on the way. */
+    /** Lets time pass; timers that are due fire on the way. */
     public void advance(Duration time) {
         long end = nanos + time.toNanos();
         for (Alarm next = alarms.peek(); next != null && next.at <= end; next = alarms.peek()) {
