@@ -81,13 +81,17 @@ class MachineUsageTest {
             Map<String, StateMap<String>> carts = new TreeMap<>();
             customers.forEach(
                     KeyRange.all(), (name, value) -> carts.put(name, new StateMap<>(state, name, Codec.UTF8)));
+            var receipts = new StateMap<>(state, "receipts", Codec.UTF8);
             var mail = new StateOutbox<>(state, "mail", Codec.UTF8);
             on.command(Buy.class, (buy, context) -> {
                 if (buy.amount() < 0) {
                     throw new IllegalArgumentException("a negative amount");
                 }
-                // Larger than a block of the store's files, which is the unit of its estimates.
-                customers.put(buy.customer(), SECRET.repeat(10_000));
+                customers.put(buy.customer(), SECRET);
+                // Several blocks of the store's files, because an estimate can miss the last one.
+                for (int page = 0; page < 5; page++) {
+                    receipts.put(buy.customer() + page, SECRET.repeat(5_000));
+                }
                 carts.computeIfAbsent(buy.customer(), name -> new StateMap<>(state, name, Codec.UTF8))
                         .put(SECRET, SECRET);
                 mail.add(SECRET, context);
@@ -138,16 +142,14 @@ class MachineUsageTest {
             awaitCalls(2, "machine", "disk", "request", "Buy", "reply", "(failed)");
             eventually("the client has its calls", () -> count("concordat.calls.by.client", "client", "web") == 6);
             eventually("the store has a row", () -> count("concordat.calls", "method", "store.write") > 0);
-            eventually(
-                    "the maps are measured",
-                    () -> size("heap.entries", "tenant", "all-customers") == 4
-                            && size("heap.entries", "tenant", "(other)") == 4
-                            && size("heap.entries", "tenant", "outbox mail") > 0
-                            && size("disk.bytes", "disk", "all-customers") > 0);
+            eventually("the groups of a type add up", () -> size("heap.entries", "tenant", "all-customers") == 4);
+            eventually("the carts have no name", () -> size("heap.entries", "tenant", "(other)") == 4);
+            eventually("the outbox is named", () -> size("heap.entries", "tenant", "outbox mail") > 0);
+            eventually("a map on disk has a size", () -> size("disk.bytes", "disk", "receipts") > 0);
             slowQueriesAreWorkAndAreLogged(node.group("a", CODEC).within(PATIENCE));
 
             assertThat(get("/page.json"))
-                    .contains("query(Report)", "all-customers")
+                    .contains("query(Report)", "receipts")
                     .doesNotContain(SECRET);
             assertThat(get("/metrics")).contains("concordat_calls_seconds_sum{").doesNotContain(SECRET);
             assertThat(log.list.toString()).doesNotContain(SECRET);

@@ -46,14 +46,14 @@ public final class CallBooking {
 
     private void book(TimedCall call, String consequence) {
         CallTotals row = kinds.rowOf(call.kind());
-        row.add(call.nanos());
+        row.add(call.nanos(), call.weight());
         Bytes client = call.client();
         if (client != null) {
             // A slice would keep its whole batch in the cache.
-            clients.rowOf(client.compact()).add(call.nanos());
+            clients.rowOf(client.compact()).add(call.nanos(), call.weight());
             if (client.equals(TimedCall.LOCAL)) {
                 // All other calls are part of a task that the loop measures as a whole.
-                group.worked(call.nanos());
+                group.worked(call.nanos() * call.weight());
             }
         }
         if (call.nanos() >= SLOW_NANOS

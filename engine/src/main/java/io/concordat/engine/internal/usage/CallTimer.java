@@ -26,6 +26,7 @@ public final class CallTimer {
     private final LongSupplier clock;
     private final LongSupplier pausedMillis;
     private final Consumer<TimedCall> finished;
+    private final ReadSampling staleReads = new ReadSampling();
     private ServedRequest served = new ServedRequest();
     private CallKind kind = CallKind.STORE_WRITE;
     /** The sender of the last call, if that was a command. */
@@ -74,7 +75,13 @@ public final class CallTimer {
     }
 
     /** {@code storeNanos}: how long the store has written during the call, in real time. */
+    @SuppressWarnings("ReferenceEquality") // LOCAL is a constant
     public void end(String method, @Nullable Bytes client, boolean failed, long storeNanos) {
+        int weight = client == TimedCall.LOCAL ? staleReads.weightOf(served.requestKind(), began) : 1;
+        if (weight == 0) {
+            served.clear();
+            return;
+        }
         long now = clock.getAsLong();
         long took = now - began;
         began = now;
@@ -84,7 +91,7 @@ public final class CallTimer {
         if (storeNanos > 0) {
             long written = Math.min(took, storeNanos);
             took -= written;
-            finished.accept(new TimedCall(CallKind.STORE_WRITE, null, written));
+            finished.accept(new TimedCall(CallKind.STORE_WRITE, null, written, 1));
         }
         if (!kind.method().equals(method)
                 || kind.request() != served.requestKind()
@@ -93,7 +100,7 @@ public final class CallTimer {
             kind = new CallKind(method, served.requestKind(), served.replyKind(), failed);
         }
         served.clear();
-        finished.accept(new TimedCall(kind, client, took));
+        finished.accept(new TimedCall(kind, client, took, weight));
     }
 
     private static long collectionMillis() {

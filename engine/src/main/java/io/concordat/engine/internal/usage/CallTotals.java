@@ -11,9 +11,9 @@ public final class CallTotals {
     private long slowCalls; // under this
     private long warnedAt; // under this
 
-    void add(long took) {
-        count.increment();
-        nanos.add(took);
+    void add(long took, int times) {
+        count.add(times);
+        nanos.add(took * times);
     }
 
     public long count() {

@@ -15,7 +15,7 @@ class CallTableTest {
     @Test
     void manyMachinesShareRowsThatStillNameTheRequest() {
         for (int i = 0; i < CallTable.MOST_ROWS + 7; i++) {
-            table.ofKind(new Labels("group-" + i, "query", "Report", "")).add(1);
+            table.ofKind(new Labels("group-" + i, "query", "Report", "")).add(1, 1);
         }
         assertThat(table.byKind()
                         .get(new Labels("(other)", "query", "Report", ""))
@@ -26,8 +26,8 @@ class CallTableTest {
     @Test
     void endlessKindsAndClientsEndInOneRow() {
         for (int i = 0; i < 5_000; i++) {
-            table.ofKind(new Labels("shop", "apply", "Request" + i, "")).add(1);
-            table.ofClient("client-" + i).add(1);
+            table.ofKind(new Labels("shop", "apply", "Request" + i, "")).add(1, 1);
+            table.ofClient("client-" + i).add(1, 1);
         }
         assertThat(table.byKind()).hasSize(CallTable.MOST_ROWS + CallTable.ROWS_WITHOUT_MACHINE + 1);
         assertThat(table.byKind().values().stream().mapToLong(CallTotals::count).sum())

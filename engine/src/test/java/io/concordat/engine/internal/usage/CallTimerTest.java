@@ -62,6 +62,20 @@ class CallTimerTest {
     }
 
     @Test
+    void denseStaleReadsAreSampledButARareScanAmongThemIsNot() {
+        for (int i = 1; i <= 10_000; i++) {
+            boolean scan = i % 5_000 == 0;
+            timer.begin(null);
+            ServedRequest.note(scan ? Light.RED : "a lookup", null);
+            millis += scan ? 300 : 0;
+            timer.end("query", TimedCall.LOCAL, false, 0);
+        }
+        assertThat(calls).hasSizeLessThan(1_000);
+        assertThat(calls.stream().mapToInt(TimedCall::weight).sum()).isBetween(10_000 - ReadSampling.PERIOD, 10_000);
+        assertThat(calls).filteredOn(call -> call.nanos() > 0).map(TimedCall::weight).containsExactly(1, 1);
+    }
+
+    @Test
     void labelsNameKindsAndNoValues() {
         call("apply", () -> ServedRequest.note(new Pay("alice"), new Declined("poor")));
         call("apply", () -> {});

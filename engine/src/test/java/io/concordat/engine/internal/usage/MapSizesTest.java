@@ -22,6 +22,16 @@ class MapSizesTest {
     }
 
     @Test
+    void afterOpenHasReadAnEntryOnlyConstantsAreNames() {
+        names.read();
+        names.add(Bytes.utf8("a"), "", Bytes.utf8("alice").toUtf8());
+        names.add(Bytes.utf8("b"), "timers", "reminders");
+        names.opened();
+        names.add(Bytes.utf8("c"), "", "made by a request");
+        assertThat(names.measure(state::count)).containsOnlyKeys("timers reminders");
+    }
+
+    @Test
     void aMachineHasALimitedNumberOfNames() {
         for (int i = 0; i < MapNames.MOST_MAPS + 5; i++) {
             names.add(Bytes.utf8(i + "/"), "", "map-" + i);
