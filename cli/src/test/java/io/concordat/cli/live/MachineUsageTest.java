@@ -148,9 +148,7 @@ class MachineUsageTest {
             eventually("a map on disk has a size", () -> size("disk.bytes", "disk", "receipts") > 0);
             slowQueriesAreWorkAndAreLogged(node.group("a", CODEC).within(PATIENCE));
 
-            assertThat(get("/page.json"))
-                    .contains("query(Report)", "receipts")
-                    .doesNotContain(SECRET);
+            assertThat(get("/page.json")).contains("query(Report)", "receipts").doesNotContain(SECRET);
             assertThat(get("/metrics")).contains("concordat_calls_seconds_sum{").doesNotContain(SECRET);
             assertThat(log.list.toString()).doesNotContain(SECRET);
         }

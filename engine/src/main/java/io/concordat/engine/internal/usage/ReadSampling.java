@@ -1,7 +1,6 @@
 package io.concordat.engine.internal.usage;
 
 import java.util.IdentityHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,7 @@ final class ReadSampling {
     private static final int SHORTEST_RUN = 128;
     private static final int MOST_KINDS = 256;
 
-    private final Map<@Nullable Object, Run> runs = new IdentityHashMap<>(2);
+    private final IdentityHashMap<@Nullable Object, Run> runs = new IdentityHashMap<>(2);
 
     private static final class Run {
         long lastBegan;

@@ -72,7 +72,10 @@ class CallTimerTest {
         }
         assertThat(calls).hasSizeLessThan(1_000);
         assertThat(calls.stream().mapToInt(TimedCall::weight).sum()).isBetween(10_000 - ReadSampling.PERIOD, 10_000);
-        assertThat(calls).filteredOn(call -> call.nanos() > 0).map(TimedCall::weight).containsExactly(1, 1);
+        assertThat(calls)
+                .filteredOn(call -> call.nanos() > 0)
+                .map(TimedCall::weight)
+                .containsExactly(1, 1);
     }
 
     @Test
