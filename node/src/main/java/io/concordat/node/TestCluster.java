@@ -339,7 +339,9 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private GroupDiagnosis diagnosed(int number, String name) {
-        return diagnoses.computeIfAbsent(number, same -> new GroupDiagnosis(name));
+        // The number of a group whose trial has failed goes to the next one.
+        return diagnoses.compute(
+                number, (same, known) -> known != null && known.name().equals(name) ? known : new GroupDiagnosis(name));
     }
 
     /**
