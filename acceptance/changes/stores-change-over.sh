@@ -18,7 +18,7 @@ ENTRIES=$(scaled 400000 40000)
 STEPS=$(sed -n '/^ *mkdir -p/,/^ *sync/p' "$ROOT/docs/use/durable-state.md")
 C=$WORK/cluster
 env -u CONCORDAT_CLASSPATH "$RELEASE_HOME/bin/concordat" init "$C" --group series --base-port "$(free_base_port)" \
-  --set snapshot.every-commands=500 > /dev/null || exit 1
+  > /dev/null || exit 1
 export XDG_STATE_HOME=$C/state
 
 # member PHASE NODE TASK...
@@ -38,7 +38,8 @@ compile_driver changes.SeriesMember "$(cat "$RELEASE_HOME/cli/target/launch/clas
 member old 1 "fill:entries:$ENTRIES" load:old1
 for node in 2 3; do member old $node load:old$node; done
 reaches 1 grep old1 "${OUTPUTS[1]}" || exit 1
-all_write
+# After two snapshots, the log can no longer rebuild a store.
+for _ in 1 2; do "$CONCORDAT" snapshot save --all --cluster "$C" --timeout 2m > /dev/null || exit 1; done
 say "release 0.11 has written $ENTRIES entries after $SECONDS s"
 
 compile_driver changes.SeriesOwner
@@ -47,7 +48,7 @@ for node in 1 2 3; do
   OLD=$C/node-$node-stores NODE=$C/node-$node sh -ec "$STEPS" || exit 1
   member new $node load:new$node
   all_write
-  expect "member $node continues on its store" test -z "$(grep 'lacks the checkpoint' "$STATE/new-$node.log")"
+  expect "member $node continues on its store" test -z "$(grep -E 'lacks the checkpoint|fetching the durable' "$STATE/new-$node.log")"
 done
 say "all have changed over after $SECONDS s"
 

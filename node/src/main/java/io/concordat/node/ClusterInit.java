@@ -22,6 +22,7 @@ import io.concordat.node.internal.directory.ChosenSettings;
 import io.concordat.node.internal.directory.InitialSettings;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.remote.Protocols;
+import io.concordat.storage.DataDirectory;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -189,9 +190,7 @@ public record ClusterInit(
         Path data = home.resolve(NodeFile.DATA);
         List<Path> content = Volume.list(home);
         return content.isEmpty()
-                || (content.equals(List.of(data))
-                        && Files.isDirectory(data)
-                        && Volume.list(data).isEmpty());
+                || (content.equals(List.of(data)) && Volume.holdsNoFile(data) && DataDirectory.isEmpty(data));
     }
 
     void check() throws IOException {

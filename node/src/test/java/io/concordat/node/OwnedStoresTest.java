@@ -117,10 +117,10 @@ class OwnedStoresTest {
 
     @Test
     void theLossOfEitherVolumeIsRefusedAndAReplacedDiskCatchesUp() throws Exception {
+        Path data = Files.createDirectories(home.resolve("c/node-3/data"));
+        Path volume = Files.createDirectory(home.resolve("volume"));
+        Files.createSymbolicLink(data.resolve("stores"), volume);
         try (PortCluster cluster = new PortCluster(home.resolve("c"), "raft", 3, Map.of("groups", GROUP))) {
-            Path data = cluster.home(3).resolve("data");
-            Path volume = Files.createDirectory(home.resolve("volume"));
-            Files.createSymbolicLink(data.resolve("stores"), volume);
             cluster.program = node -> node.host(GROUP, Concordat.onDisk(Numbers::new));
             cluster.startAll();
             fill(cluster);

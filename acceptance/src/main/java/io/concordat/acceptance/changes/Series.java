@@ -6,7 +6,6 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
@@ -16,6 +15,9 @@ import java.util.stream.IntStream;
  */
 public final class Series implements StateMachine {
     private static final int VALUE_BYTES = 500;
+
+    /** Numbers of equal length sort in their order. */
+    private static final int FIRST_NUMBER = 1_000_000_000;
 
     @SuppressWarnings("NullAway.Init") // open() is called first
     private KeyedState state;
@@ -41,7 +43,7 @@ public final class Series implements StateMachine {
     private static List<String> keys(Bytes request) {
         String[] words = request.toUtf8().split(" ", -1);
         return IntStream.range(Integer.parseInt(words[1]), Integer.parseInt(words[2]))
-                .mapToObj(i -> String.format(Locale.ROOT, "%s/%09d", words[0], i))
+                .mapToObj(i -> words[0] + "/" + (FIRST_NUMBER + i))
                 .toList();
     }
 
