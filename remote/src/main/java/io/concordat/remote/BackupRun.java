@@ -42,8 +42,9 @@ record BackupRun(ClientResources resources, Supplier<Configuration> configuratio
                 try {
                     SortedMap<String, Long> indexes = write(present, out, failed);
                     warning(present).ifPresent(onWarning);
-                    failed.forEach((node, why) -> onWarning.accept("The backup is complete, but node " + node
-                            + " has failed to send a snapshot (" + why + "). Check its log and its disk."));
+                    failed.keySet()
+                            .forEach(node -> onWarning.accept("The backup is complete, but node " + node
+                                    + " has failed to send a snapshot. Check its log and its disk."));
                     return new Backup(file, out.finish(), present.epoch(), indexes);
                 } catch (ClientException e) {
                     if ((e.code() != ErrorCode.NOT_READY && !lostAGroup(present)) || attempt == ATTEMPTS) {

@@ -280,8 +280,10 @@ class TypedInspectionTest {
         assertThat(run("inspect log ./c/node-1 -o json --grep contract" + machine)
                         .object())
                 .containsKey("decoded");
-        assertThat(run("inspect log ./c/node-1 --replies" + machine).exits(2).err())
-                .contains("ClusterRecovery");
+        assertThat(run("inspect log ./c/node-1 --replies -o json --grep contract" + machine)
+                        .exits(0)
+                        .object())
+                .containsKey("reply");
     }
 
     @Test
