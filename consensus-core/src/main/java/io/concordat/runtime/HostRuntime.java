@@ -40,7 +40,8 @@ public interface HostRuntime extends AutoCloseable {
     Executor pool();
 
     /**
-     * Creates an executor for tasks that may block, and whose results nobody needs at a stop. It should run them side by side, and one that hangs should not delay {@link #close}.
+     * Creates an executor for tasks that may block, and whose results nobody needs at a stop. It should run
+     * them side by side, and one that hangs should not delay {@link #close}.
      */
     default Executor newDetachedPool(String name) {
         return newPooledLoop(name);

@@ -45,7 +45,8 @@ public final class PendingReads {
     private record Round(List<Read> queries, List<LongConsumer> questions, long beganAt) {}
 
     /**
-     * One query; {@code share} holds its bytes and its slot. It must begin before its {@code deadline}, and a reader gives it up at {@code endsAt}.
+     * One query; {@code share} holds its bytes and its slot. It must begin before its {@code deadline}, and a
+     * reader gives it up at {@code endsAt}.
      */
     public record Read(ClientConnection from, long id, Bytes query, long deadline, long endsAt, ClientShare share) {
         public boolean expired(long now) {
