@@ -28,7 +28,7 @@ record Plan(
     private static final Duration UNLIMITED = Duration.ofDays(365);
 
     /** More than a member can remove while its reads are delayed. */
-    private static final int OLD_IDS_PER_SECOND = 70_000;
+    private static final int OLD_IDS_PER_SECOND = 50_000;
 
     static Plan ofProperties() {
         Suite suite = Suite.ofOption(text("suite"));
@@ -116,7 +116,10 @@ record Plan(
     long oldIds() {
         return points.stream()
                 .filter(point -> point.operation() == Operation.EXPIRING_TRANSFER)
-                .mapToLong(point -> passes * measured.plus(settling(point)).toMillis() * OLD_IDS_PER_SECOND / 1_000)
+                .mapToLong(point -> (shortWarmUps() + passes)
+                        * measured.plus(settling(point)).toMillis()
+                        * OLD_IDS_PER_SECOND
+                        / 1_000)
                 .sum();
     }
 
@@ -125,6 +128,17 @@ record Plan(
         return points.stream()
                 .filter(point -> point.operation() != Operation.EXPIRING_TRANSFER)
                 .toList();
+    }
+
+    int shortWarmUps() {
+        return warmUps / 4;
+    }
+
+    /** In the suite large, PostgreSQL needs only a short warm-up, and a long one would fill the state in the heap. */
+    boolean warmsUp(Contender system, Point point, int pass) {
+        return suite == Suite.LARGE && (system == Contender.POSTGRES || system == Contender.HEAP)
+                ? pass <= shortWarmUps()
+                : system.isMeasuredAt(point);
     }
 
     /** A few hundred calls a second warm nothing up. */

@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -85,14 +86,18 @@ public final class Turns {
             if (!fits(points, Math.min(half, needed))) {
                 break;
             }
-            pass("warm-up " + pass, plan.warmingPoints(), true);
+            warmUp(pass, plan.warmingPoints());
         }
         measure(Delays.NONE, points, later);
         DelaySwitch delaySwitch = new DelaySwitch();
         while (!later.isEmpty()) {
             Delays delays = later.remove();
             delaySwitch.set(delays);
-            measure(delays, plan.pointsWith(delays), later);
+            if (delays.slowReads()) {
+                measureOneByOne(delays, later);
+            } else {
+                measure(delays, plan.pointsWith(delays), later);
+            }
         }
         for (RunningSystem running : systems) {
             write(line().put("system", running.system.label).put("residentKiB", running.residentKib()));
@@ -100,6 +105,23 @@ public final class Turns {
         if (plan.suite() == Suite.PAYMENTS) {
             audit();
         }
+    }
+
+    /** Rehearsals begin only now, so their code is cold. Another point would evict what they have loaded ahead. */
+    private void measureOneByOne(Delays delays, Deque<Delays> later) throws IOException, InterruptedException {
+        List<Point> points = plan.pointsWith(delays);
+        for (int done = 0; done < points.size(); done++) {
+            List<Point> one = List.of(points.get(done));
+            int measuredLater = plan.passes() * (points.size() - done);
+            for (int pass = 1; pass <= plan.shortWarmUps() && fits(one, nanosFor(measuredLater)); pass++) {
+                warmUp(plan.warmUps() + pass, one);
+            }
+            measure(delays, one, later);
+        }
+    }
+
+    private void warmUp(int pass, List<Point> points) throws IOException, InterruptedException {
+        pass("warm-up " + pass, points, true, (system, point) -> plan.warmsUp(system, point, pass));
     }
 
     private void audit() throws IOException, InterruptedException {
@@ -121,7 +143,7 @@ public final class Turns {
         long share = (nanosLeft() - pauseNanos(later)) / (points.size() + pointsOf(later));
         long reservedNanos = pauseNanos(later) + share * pointsOf(later);
         for (int pass = 1; pass <= plan.passes() && (pass == 1 || fits(points, reservedNanos)); pass++) {
-            pass("pass " + pass + delays.suffix(), points, false);
+            pass("pass " + pass + delays.suffix(), points, false, Contender::isMeasuredAt);
         }
     }
 
@@ -167,12 +189,13 @@ public final class Turns {
         }
     }
 
-    private void pass(String title, List<Point> points, boolean warmUp) throws IOException, InterruptedException {
+    private void pass(String title, List<Point> points, boolean warmUp, BiPredicate<Contender, Point> takesPart)
+            throws IOException, InterruptedException {
         System.err.println("benchmark: " + title);
         long began = System.nanoTime();
         for (Point point : points) {
             List<RunningSystem> shuffled = new ArrayList<>(systems);
-            shuffled.removeIf(running -> !running.system.isMeasuredAt(point));
+            shuffled.removeIf(running -> !takesPart.test(running.system, point));
             Collections.shuffle(shuffled, order);
             for (RunningSystem running : shuffled) {
                 turn(running, point, warmUp);
