@@ -111,6 +111,20 @@ class BackupTest {
     }
 
     @Test
+    void aBackupReturnsToSourcesThatHaveFailedIfTheOtherMemberIsDown() throws Exception {
+        Path file = home.resolve("c.backup");
+        try (TicketCluster cluster = TicketCluster.init(home.resolve("c"), "raft", 3)) {
+            for (int node : List.of(1, 2)) {
+                AtomicBoolean hasFailed = new AtomicBoolean();
+                BiFunction<Integer, Bytes, Bytes> failsOnce = (operation, answer) ->
+                        operation == NodeOperations.SNAPSHOT_PIECE && !hasFailed.getAndSet(true) ? Bytes.EMPTY : answer;
+                cluster.start(node, setup -> answering(setup, failsOnce));
+            }
+            assertThat(cluster.backup(file)).isEqualTo(ClusterRestore.from(file).verify());
+        }
+    }
+
+    @Test
     void aBackupThatFailsLeavesTheEarlierOneAndNothingElse() throws Exception {
         Path file = Files.createDirectory(home.resolve("backups")).resolve("c.backup");
         AtomicBoolean damaging = new AtomicBoolean();

@@ -66,6 +66,9 @@ final class CommonSnapshot {
         @Nullable
         String failure;
 
+        /** It has not seen the session, and the last request to it has failed. */
+        boolean absent;
+
         boolean refusesKey;
 
         long sessionIndex;
@@ -104,18 +107,15 @@ final class CommonSnapshot {
 
     /**
      * @param failed why nodes could not send an earlier snapshot. A new one shares its files with old ones, so these
-     *     nodes are no sources, unless too few others exist
+     *     nodes are no sources, unless too few others answer
      */
     Found find(Map<Integer, String> failed) {
-        if (voters.stream().filter(voter -> !failed.containsKey(voter.node)).count()
-                >= configuration.roster().oneCorrect()) {
-            voters.forEach(voter -> voter.failure = failed.get(voter.node));
-        }
         long deadline = System.nanoTime() + Durations.nanos(timeout);
         Bytes question = new ByteWriter(20).u32(group.id()).raw(openSession()).toBytes();
         while (true) {
             followChanges();
             voters.forEach(this::collect);
+            avoid(failed);
             Found found = common();
             if (found != null) {
                 return found;
@@ -127,6 +127,14 @@ final class CommonSnapshot {
             ask(question);
             LockSupport.parkNanos(POLL_NANOS);
         }
+    }
+
+    private void avoid(Map<Integer, String> failed) {
+        long others = voters.stream()
+                .filter(voter -> !failed.containsKey(voter.node) && !voter.absent)
+                .count();
+        boolean enough = others >= configuration.roster().oneCorrect();
+        voters.forEach(voter -> voter.failure = enough ? failed.get(voter.node) : null);
     }
 
     private Bytes openSession() {
@@ -148,6 +156,7 @@ final class CommonSnapshot {
         }
         voter.asked = null;
         voter.ahead = false;
+        voter.absent = false;
         try {
             StoredSnapshots stored = ByteReader.all(Blocking.await(asked), StoredSnapshots::decode);
             if (voter.sessionIndex <= 0) {
@@ -165,6 +174,7 @@ final class CommonSnapshot {
                             + voter.offers.stream().map(SnapshotId::index).toList();
         } catch (ClientException | MalformedException e) {
             voter.state = String.valueOf(e.getMessage());
+            voter.absent = voter.sessionIndex <= 0;
             voter.refusesKey = e instanceof ClientException refusal && refusal.code() == ErrorCode.WRONG_IDENTITY;
             if (voters.stream().filter(each -> each.refusesKey).count()
                     >= configuration.roster().oneCorrect()) {
