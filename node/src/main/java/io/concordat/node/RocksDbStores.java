@@ -1,6 +1,7 @@
 package io.concordat.node;
 
 import io.concordat.api.StateMachine;
+import io.concordat.runtime.internal.MachineOnDisk.SharedStore;
 import io.concordat.runtime.internal.MachineOnDisk;
 import java.io.Closeable;
 import java.io.IOError;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -21,6 +23,10 @@ import java.util.function.Supplier;
 public final class RocksDbStores implements Closeable {
     private final Path directory;
     private final Map<String, RocksDbStore> open = new ConcurrentHashMap<>();
+
+    /** The groups whose present stores {@link #of} has returned. */
+    private final Set<String> held = ConcurrentHashMap.newKeySet();
+
     private boolean closed;
 
     public RocksDbStores(Path directory) {
@@ -35,6 +41,12 @@ public final class RocksDbStores implements Closeable {
      *     at this member alone
      */
     public RocksDbStore of(String group) {
+        RocksDbStore store = find(group);
+        held.add(group);
+        return store;
+    }
+
+    private RocksDbStore find(String group) {
         RocksDbStore store = open.get(group);
         try {
             return store == null ? openOnce(group) : store;
@@ -52,7 +64,8 @@ public final class RocksDbStores implements Closeable {
     public Supplier<StateMachine> onDisk(String group, Supplier<? extends StateMachine> machines) {
         requireName(group);
         MachineOnDisk.requireNewMachines(machines);
-        return () -> new MachineOnDisk(group, machines.get(), () -> of(group));
+        SharedStore store = new SharedStore(() -> find(group), () -> held.contains(group));
+        return () -> new MachineOnDisk(group, machines.get(), store);
     }
 
     private static void requireName(String group) {
@@ -68,7 +81,10 @@ public final class RocksDbStores implements Closeable {
         }
         RocksDbStore store = open.get(group);
         if (store == null) {
-            store = new RocksDbStore(directory.resolve(group), () -> open.remove(group));
+            store = new RocksDbStore(directory.resolve(group), () -> {
+                held.remove(group);
+                open.remove(group);
+            });
             open.put(group, store);
         }
         return store;

@@ -10,6 +10,7 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -83,6 +84,41 @@ class StoreTrialTest {
             assertThatThrownBy(cluster::upgrade).hasMessageContaining("must return the same object");
             assertThat(home.toFile().list()).containsExactly("a");
             assertThat(add(cluster.group("a"))).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aStoreThatTheProgramHoldsOutlastsARefusedUpgrade() throws Exception {
+        try (RocksDbStores stores = new RocksDbStores(home);
+                TestCluster cluster = TestCluster.raft(1).host("a", Numbers::new).start()) {
+            RocksDbStore held = stores.of("a");
+            cluster.deploy("a", List.of(Numbers::new, stores.onDisk("a", () -> new Numbers() {
+                @Override
+                public void open(KeyedState state) {
+                    throw new IllegalStateException("not yet");
+                }
+            })));
+            assertThatThrownBy(cluster::upgrade).hasMessageContaining("not yet");
+
+            cluster.deploy("a", List.of(Numbers::new, stores.onDisk("a", Numbers::new)));
+            cluster.upgrade();
+            add(cluster.group("a"));
+            add(cluster.group("a"));
+
+            try (View view = held.freezeLastBatch()) {
+                assertThat(view.count(KeyRange.all())).isPositive();
+            }
+        }
+    }
+
+    @Test
+    void aLinkToAStoreStillWorksAfterItsRelease() throws Exception {
+        Path volume = Files.createDirectory(home.resolve("volume"));
+        Files.createSymbolicLink(home.resolve("a"), volume);
+        try (RocksDbStores stores = new RocksDbStores(home)) {
+            stores.of("a").removed();
+            assertThat(volume).isEmptyDirectory();
+            assertThat(stores.of("a").checkpoints()).isEmpty();
         }
     }
 

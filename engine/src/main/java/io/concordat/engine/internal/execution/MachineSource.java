@@ -92,6 +92,11 @@ public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls,
         return storeOf(machine);
     }
 
+    /** As {@link MachineOnDisk#programHoldsStore}. Throws {@link MachineFailure}. */
+    public boolean programHoldsStore() {
+        return MachineOnDisk.programHoldsStore(create());
+    }
+
     private @Nullable DurableStore storeOf(StateMachine machine) {
 
         return calls.reading("durableStore", () -> Optional.ofNullable(machine.durableStore()))

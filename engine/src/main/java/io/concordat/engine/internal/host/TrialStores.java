@@ -40,7 +40,7 @@ final class TrialStores {
     private long movingBytes;
     private long largestMove;
 
-    private record Opened(GroupDefinition group, MachineSource machines, StoreCheckpoints keeper, boolean reopens) {}
+    private record Opened(GroupDefinition group, MachineSource machines, StoreCheckpoints keeper, boolean onDisk) {}
 
     TrialStores(HostedGroups groups, Configuration present, Configuration next, HostSetup setup) {
         this.groups = groups;
@@ -69,9 +69,7 @@ final class TrialStores {
         }
         StoreState keyed = StoreState.of(store);
         boolean onDisk = group.versions().get(0).endsWith(MachineOnDisk.SUFFIX);
-        // A type finds its stores by name. But a program's own kind of store may take removed() for the group's end.
-        boolean reopens = onDisk || (next.typeOf(group).isPresent() && (running == null || keyed != null));
-        opened.put(group.id(), new Opened(group, machines, keeper, reopens));
+        opened.put(group.id(), new Opened(group, machines, keeper, onDisk));
 
         keeper.requireContinuation(store);
         String other = users.put(keyed == null ? store : keyed, group.name());
@@ -124,7 +122,7 @@ final class TrialStores {
             String name = each.group().name();
             Runnable giveBack = groups.removed.lendStore(name);
             try {
-                if (each.reopens() && !hasAnotherKeeper(each.group())) {
+                if (canReopen(each) && !hasAnotherKeeper(each.group())) {
                     each.keeper().releaseUnclaimed(each.machines()::store);
                 }
             } catch (IOException | MachineFailure e) {
@@ -133,6 +131,13 @@ final class TrialStores {
                 giveBack.run();
             }
         }
+    }
+
+    /** A type finds the store of a new group by name. The program may have kept any other store that it has seen. */
+    private boolean canReopen(Opened store) {
+        GroupDefinition group = store.group();
+        return (present.group(group.id()).isEmpty() && next.typeOf(group).isPresent())
+                || (store.onDisk() && !store.machines().programHoldsStore());
     }
 
     /** Whether a group of this name was created or removed since the trial. Its removal then releases the store. */

@@ -32,6 +32,7 @@ public final class StoreDirectory implements KeyedStore, Closeable {
     private static final String SEAL = "SEAL";
 
     private final Path directory;
+    private final boolean linked;
     private final Path working;
     private final Path checkpoints;
     private final Path scratch;
@@ -43,6 +44,7 @@ public final class StoreDirectory implements KeyedStore, Closeable {
     public StoreDirectory(Path place) throws IOException {
         DurableFiles.createDirectories(place);
         this.directory = place.toRealPath();
+        this.linked = Files.isSymbolicLink(place);
         this.working = directory.resolve("working");
         this.checkpoints = directory.resolve("checkpoints");
         this.scratch = directory.resolve("scratch");
@@ -243,7 +245,8 @@ public final class StoreDirectory implements KeyedStore, Closeable {
             }
         }
         DurableFiles.sync(directory);
-        DurableFiles.deleteTree(directory);
+        // No store could be opened through a link without a target.
+        DurableFiles.deleteTree(linked ? directory.resolve(StoreLock.FILE) : directory);
     }
 
     private static List<Path> list(Path directory) throws IOException {
