@@ -86,6 +86,15 @@ class RecoveryOnDiskTest {
     }
 
     @Test
+    void aRelativeLinkToOneStoreStillLeadsThereFromTheOldFiles() throws Exception {
+        Files.createDirectory(home.resolve("volume"));
+        Files.createSymbolicLink(Files.createDirectory(stores).resolve(GROUP), Path.of("../../../../volume"));
+        fill();
+        recoverDyingAtEachStep();
+        assertThat(append(undone(), "u")).isEqualTo("abcu");
+    }
+
+    @Test
     void storesBehindALinkStayUntouchedAndTheNewOnesShareTheirVolume() throws Exception {
         Path volume = Files.createDirectory(home.resolve("volume")).toRealPath();
         Files.createSymbolicLink(stores, Path.of("../../../volume"));

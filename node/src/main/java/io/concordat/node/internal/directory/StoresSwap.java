@@ -100,7 +100,15 @@ final class StoresSwap {
         for (Path store : old()) {
             create(gathered);
             beforeStep.run();
-            rename(store, gathered.resolve(store.getFileName()));
+            Path target = gathered.resolve(store.getFileName());
+            if (Files.isSymbolicLink(store) && Files.exists(store)) {
+                // A relative link would lead nowhere from its new place.
+                link(target, store.toRealPath());
+                PortableFiles.delete(store);
+                DurableFiles.sync(stores);
+            } else {
+                rename(store, target);
+            }
         }
         if (Files.exists(gathered) && !isKept(gathered)) {
             beforeStep.run();
