@@ -24,7 +24,7 @@ public enum StoredFile {
     UNUSED_STATE("snapshots/\\d+/((aside|damaged)-manifest|pending|incoming)-.+"),
     CHUNK("snapshots/\\d+/(chunk|patch)-.+"),
     RESTORED_STORE("snapshots/\\d+/restored-.+"),
-    LAST_CHANGE("snapshots/\\d+/changed-.+-in-manifest-.+"),
+    LAST_CHANGE("snapshots/\\d+/changed-.+-in-(saved-)?manifest-.+"),
     /** Ends with the SHA-256 of its content. */
     NOTE("snapshots/\\d+/(confirmed|signed-changes|standing|standing-repair)(\\.next)?"),
     HISTORY("history/(\\d+-\\d{12,}(\\..+)?|excerpt\\.tmp)");

@@ -3,12 +3,14 @@ package io.concordat.storage;
 import static io.concordat.storage.StoredNode.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.NativeCache;
 import io.concordat.storage.DataDirectory.Identity;
+import io.concordat.storage.internal.store.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +44,26 @@ class DataDirectoryTest {
                 .isInstanceOfSatisfying(
                         StorageException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.WRONG_VERSION))
                 .hasMessageContaining("continue with the build that wrote it");
+    }
+
+    @Test
+    void theChangesThatAStopSavesAreKnownFiles() {
+        assertThat(StoredFile.named("snapshots/1/changed-0-in-saved-manifest-00000000000000000059-3a8cada4250d55b9"))
+                .contains(StoredFile.LAST_CHANGE);
+    }
+
+    @Test
+    @Tag("root")
+    void theStoresThatRootHasCreatedPassToTheOwnerOfTheDirectory() throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to change owners");
+        DataDirectory.create(data, CLUSTER, 1);
+        Files.setAttribute(data, "unix:uid", 1234);
+        try (DataDirectory open = DataDirectory.open(data, CLUSTER, 1)) {
+            new StoreDirectory(open.path().resolve("stores/ledger")).close();
+        }
+        for (Path file : Volume.walk(data.resolve("stores"))) {
+            assertThat(Files.getAttribute(file, "unix:uid")).as("%s", file).isEqualTo(1234);
+        }
     }
 
     @Test
