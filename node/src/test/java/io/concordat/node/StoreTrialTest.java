@@ -90,7 +90,8 @@ class StoreTrialTest {
     @Test
     void aStoreThatTheProgramHoldsOutlastsARefusedUpgrade() throws Exception {
         try (RocksDbStores stores = new RocksDbStores(home);
-                TestCluster cluster = TestCluster.raft(1).host("a", Numbers::new).start()) {
+                TestCluster cluster =
+                        TestCluster.raft(1).host("a", Numbers::new).start()) {
             RocksDbStore held = stores.of("a");
             cluster.deploy("a", List.of(Numbers::new, stores.onDisk("a", () -> new Numbers() {
                 @Override

@@ -7,6 +7,7 @@ import io.concordat.config.internal.AgreedLimits;
 import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.runtime.internal.Logs;
+import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import io.concordat.simulation.internal.byzantine.HostileDialer;
@@ -126,11 +127,13 @@ public final class Simulation {
     }
 
     /**
-     * The same as {@link Concordat#onDisk}, which works for the machine of a {@link Workload} and for {@link
+     * As {@link Concordat#onDisk}, which also works for the machine of a {@link Workload} and for {@link
      * #upgradeTo}. Each member gets a simulated store, whose writes can fail.
      */
     public static Supplier<StateMachine> onDisk(Supplier<? extends StateMachine> machines) {
-        return Concordat.onDisk(Objects.requireNonNull(machines, "machines"));
+        Objects.requireNonNull(machines, "machines");
+        // Concordat.onDisk would call the supplier at once, and refuse a single object.
+        return () -> MachineOnDisk.unbound(machines.get());
     }
 
     /** Whether a query that throws fails its seed, as a command does. By default, the first one is only printed. */
