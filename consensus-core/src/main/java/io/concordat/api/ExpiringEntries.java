@@ -27,7 +27,8 @@ final class ExpiringEntries {
     private static final int FULL_PAGE = Long.BYTES + 12 * KEY_BYTES;
 
     // Only for rehearsals, so these may change.
-    private static final int PAGES_AHEAD = 512;
+    private static final int LEAST_PAGES_AHEAD = 32;
+    private static final int MOST_PAGES_AHEAD = 512;
     private static final int PAGES_PER_REHEARSAL = 3;
     private static final long AHEAD_NANOS = 1_000_000_000;
 
@@ -83,7 +84,8 @@ final class ExpiringEntries {
     /** All rehearsals of a batch would sweep the same page. Instead, each takes further pages that expire soon. */
     private void loadAhead(AtomicLong cursor, ReadAhead keys, long now) {
         long first = firstPage();
-        long end = Math.min(lastPage(), first + PAGES_AHEAD);
+        // Enough for this batch and the next. A longer lead would only be lost to the next compaction.
+        long end = Math.min(lastPage(), first + Math.min(MOST_PAGES_AHEAD, LEAST_PAGES_AHEAD + 2L * keys.commands()));
         for (int i = 0; i < PAGES_PER_REHEARSAL; i++) {
             long next = cursor.accumulateAndGet(first, Math::max);
             Bytes page = next < end ? queue.get(u64(next)) : null;

@@ -10,4 +10,7 @@ public interface ReadAhead {
 
     /** Has another thread load the entry, unless too many wait. */
     void loadSoon(Bytes key);
+
+    /** How many commands are being rehearsed together. */
+    int commands();
 }

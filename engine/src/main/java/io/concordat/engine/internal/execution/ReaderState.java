@@ -138,6 +138,11 @@ final class ReaderState implements KeyedState {
             ahead().loadSoon(full(key));
         }
 
+        @Override
+        public int commands() {
+            return ahead().commands();
+        }
+
         private ReadAhead ahead() {
             return Objects.requireNonNull(use().ahead, "only a command may use request ids");
         }

@@ -22,19 +22,35 @@ final class LoadsAhead {
     /** Then another job continues on a newer view. */
     private static final long JOB_NANOS = 1_000_000_000;
 
+    /** After such a pause or slow batch, the cache has probably lost what was loaded, so loading begins again. */
+    private static final long STALE_NANOS = 250_000_000;
+
     private final ReaderPool pool;
     private final GroupReaders readers;
     private final Map<Bytes, AtomicLong> cursors = new ConcurrentHashMap<>();
     private final Queue<Bytes> keys = new LinkedBlockingQueue<>(MOST_KEYS);
     private final Semaphore jobs = new Semaphore(THREADS);
+    private long lastRoundAt;
 
     LoadsAhead(ReaderPool pool, GroupReaders readers) {
         this.pool = pool;
         this.readers = readers;
     }
 
-    ReadAhead on(ReaderView frozen) {
+    /** For one round of rehearsals. On the applying loop. */
+    ReadAhead on(ReaderView frozen, int commands) {
+        long now = readers.clock.monotonicNanos();
+        if (now - lastRoundAt >= STALE_NANOS) {
+            cursors.clear();
+            keys.clear();
+        }
+        lastRoundAt = now;
         return new ReadAhead() {
+            @Override
+            public int commands() {
+                return commands;
+            }
+
             @Override
             public AtomicLong cursor(Bytes key) {
                 if (cursors.size() > MOST_CURSORS) {

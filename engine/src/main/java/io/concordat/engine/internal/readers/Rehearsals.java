@@ -81,7 +81,7 @@ public final class Rehearsals {
                     commands,
                     new AtomicInteger(1),
                     new ConcurrentHashMap<>(8 * Math.min(commands.size(), COMMANDS_AHEAD)),
-                    loads.on(frozen));
+                    loads.on(frozen, commands.size()));
             while (jobs.size() < Math.min(THREADS, commands.size() - 1) && frozen.retain()) {
                 jobs.add(new Rehearsing(readers, frozen, round));
             }

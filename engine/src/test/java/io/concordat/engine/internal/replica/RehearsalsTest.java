@@ -6,6 +6,7 @@ import io.concordat.api.KeyRange;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.FaultyKeyedStore;
 import io.concordat.engine.internal.store.StoreState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -116,5 +117,11 @@ class RehearsalsTest {
 
         assertThat(ids).hasSize(120).anyMatch(key -> group.store.state().get(key) != null);
         assertThat(group.store.readFromViews).containsOnlyOnceElementsOf(ids);
+
+        rehearsed(commands("#next", 2));
+        assertThat(group.store.readFromViews).doesNotContainAnyElementsOf(ids);
+        group.stage.advance(Duration.ofSeconds(1));
+        rehearsed(commands("#late", 2));
+        assertThat(group.store.readFromViews).as("after a pause").containsAnyElementsOf(ids);
     }
 }
