@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
 import java.util.TimeZone;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -120,6 +121,7 @@ class CallTest {
                 Optional<TimeZone> zone,
                 Optional<List<Map<Bytes, Long>>> sizes,
                 Optional<Map<Date, Long>> rates,
+                Optional<SortedMap<BigDecimal, Money>> tiers,
                 Optional<List<Map.Entry<String, Money>>> page)
                 implements Request, Query.Returning<Quote> {}
 
@@ -331,6 +333,8 @@ class CallTest {
                 "Quote | {'zone':'Europe/Pariss'} | there is no time zone",
                 "Quote | {'page':[{'a':null,'b':null}]} | field page[0]",
                 "Quote | {'sizes':[{'a':1,'{\\'hex\\':\\'61\\'}':2}]} | are the same key",
+                "Quote | {'tiers':{'1':{'cents':1},'1e0':{'cents':2}}} | are the same key",
+                "Quote | {'tiers':{'1.0':null,'1.00':null}} | are the same key",
                 "Rate | {'votes':{'1':{'1':1,'1.0':2}}} | are the same key",
                 "Weigh | {'parcel':{'code':'\\ud800'}} | half of a surrogate pair",
                 "Tune | {'level':200} | out of range",
