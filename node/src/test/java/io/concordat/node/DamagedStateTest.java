@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.Concordat;
 import io.concordat.api.Command;
+import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Node;
+import io.concordat.api.Outcome;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
@@ -18,6 +20,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,13 +36,15 @@ class DamagedStateTest {
 
     private final List<Node> nodes = new ArrayList<>();
     private volatile boolean corrected;
+    private IntFunction<StateMachine> machineOf = member -> new Hall();
 
     @TempDir
     private Path home;
 
     private void start(int members) throws Exception {
         for (int member = 1; member <= members; member++) {
-            var builder = Concordat.node(home.resolve("node-" + member)).host("hall", Hall::new);
+            int id = member;
+            var builder = Concordat.node(home.resolve("node-" + id)).host("hall", () -> machineOf.apply(id));
             nodes.add((corrected ? builder.set("replay.accept", "all") : builder).start());
         }
     }
@@ -54,13 +60,11 @@ class DamagedStateTest {
     }
 
     private String sell() {
-        return nodes.get(0)
-                .group("hall")
-                .within(PATIENCE)
-                .submit(Bytes.utf8("sell"))
-                .join()
-                .orThrow()
-                .toUtf8();
+        return submit().join().orThrow().toUtf8();
+    }
+
+    private CompletableFuture<Outcome> submit() {
+        return nodes.get(0).group("hall").within(PATIENCE).submit(Bytes.utf8("sell"));
     }
 
     private void damage(String protocol, int members) throws Exception {
@@ -130,6 +134,31 @@ class DamagedStateTest {
     }
 
     @Test
+    void aRecoveryHasAllDataOfAGroupThatTheDamageHasStalled() throws Exception {
+        machineOf = Tickets::new;
+        damage("pbft", 4);
+        int submitted = 2;
+        for (; !isStalled() && submitted < 100; submitted++) {
+            CompletableFuture<Outcome> sale = submit();
+            Eventually.eventually("a reply or a stall", () -> sale.isDone() || isStalled());
+        }
+        assertThat(nodes.get(0).conditions().toString()).contains("Bytes.wrap", "concordat recover");
+        stop();
+
+        ClusterRecovery recovery = ClusterRecovery.of(home.resolve("node-1")).host("hall", () -> new Tickets(1));
+        assertThatThrownBy(recovery::run).hasMessageContaining("Bytes.wrap");
+        corrected = true;
+        recovery.run();
+        start(1);
+        // The outcome of the last sale before the stall is unknown.
+        assertThat(Integer.parseInt(sell())).isBetween(submitted, submitted + 1);
+    }
+
+    private boolean isStalled() {
+        return nodes.get(0).conditions().toString().contains("signed checkpoints with different states");
+    }
+
+    @Test
     void aDamagedGroupGetsNoHandoverButCanBeRemoved() throws Exception {
         damage("raft", 1);
         try (ConcordatAdmin admin = admin()) {
@@ -137,6 +166,36 @@ class DamagedStateTest {
             assertThatThrownBy(admin::renew).hasMessageContainingAll("group hall", "Bytes.wrap");
             assertThat(admin.removeGroups(List.of("hall")).group("hall")).isEmpty();
             assertThat(admin.renew().epoch()).isEqualTo(2);
+        }
+    }
+
+    /** Changes each stored ticket in its own way, as if the members had hashed a changing array at different times. */
+    private final class Tickets implements StateMachine {
+        private final int member;
+        private KeyedState state;
+        private byte[] last = new byte[400];
+
+        Tickets(int member) {
+            this.member = member;
+        }
+
+        @Override
+        public void open(KeyedState opened) {
+            state = opened;
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            last[0] = (byte) member;
+            last = new byte[400];
+            Bytes number = Bytes.utf8("" + (state.count(KeyRange.all()) + 1));
+            state.put(number, Bytes.wrap(corrected ? last.clone() : last));
+            return number;
+        }
+
+        @Override
+        public Bytes query(Query query) {
+            return Bytes.EMPTY;
         }
     }
 

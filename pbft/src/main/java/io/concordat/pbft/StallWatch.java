@@ -44,7 +44,8 @@ final class StallWatch {
         String stopped = "the group orders no commands after index " + core.slots.high() + ", because ";
         if (!anyProvable()) {
             return stopped + "its members have signed checkpoints with different states. A restart does not help."
-                    + " Correct the state machine, stop all members, and run `concordat recover` on one of them"
+                    + " The state machine may not be deterministic, or may change an array after Bytes.wrap."
+                    + " Correct it, stop all members, and run `concordat recover` on one of them"
                     + " (docs/use/machine-failures.md)";
         }
         return core.now() < reportFrom
