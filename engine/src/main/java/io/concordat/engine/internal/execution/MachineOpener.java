@@ -111,6 +111,9 @@ final class MachineOpener {
                 }
                 return true;
             });
+            if (store != null && !isOnDisk()) {
+                made.keepOnlyConstants();
+            }
             maps = made;
         } catch (MachineFailure e) {
             state.revertTo(before);

@@ -1,5 +1,7 @@
 package io.concordat.engine.internal.usage;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import io.concordat.api.KeyRange;
 import io.concordat.bytes.Bytes;
 import java.util.Map;
@@ -18,6 +20,7 @@ public final class MapNames {
     static final int MOST_MAPS = 100;
 
     private final SortedMap<Bytes, String> byPrefix = new ConcurrentSkipListMap<>();
+    private final Set<Bytes> computed = ConcurrentHashMap.newKeySet();
     private volatile boolean opening = true;
     private volatile boolean hasRead;
 
@@ -40,7 +43,15 @@ public final class MapNames {
     public void add(Bytes prefix, String kind, String name) {
         if (opening && byPrefix.size() < MOST_MAPS && (!hasRead || isConstant(name))) {
             byPrefix.putIfAbsent(prefix, kind.isEmpty() ? name : kind + " " + name);
+            if (!isConstant(name)) {
+                computed.add(prefix);
+            }
         }
+    }
+
+    /** For a machine that can read entries without a call of {@link #read}. */
+    public void keepOnlyConstants() {
+        byPrefix.keySet().removeAll(computed);
     }
 
     /** The JVM interns constants. The copy keeps this test from interning {@code name} itself. */
