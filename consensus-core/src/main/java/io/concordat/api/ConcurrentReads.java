@@ -12,7 +12,7 @@ import java.lang.annotation.Target;
  * commands, to load what those will read. Nothing that a reader does reaches the state.
  *
  * <p>The class promises that its fields hold only constants and maps, and nothing that was read from the state; and
- * that its constructor, {@code open} and its handlers have no effect outside the state. The simulator checks that
+ * that its supplier, constructor, {@code open} and handlers have no effect outside the state. The simulator checks that
  * readers answer as the executing instance does.
  *
  * <p>The annotation changes no result, so adding or removing it needs no new {@link StateMachine#version}. It is not

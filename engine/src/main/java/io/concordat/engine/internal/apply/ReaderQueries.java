@@ -15,6 +15,7 @@ import io.concordat.engine.internal.readers.ReaderJob;
 import io.concordat.engine.internal.readers.ReaderPool;
 import io.concordat.engine.internal.usage.TimedCall;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.Budget;
 import io.concordat.runtime.internal.MachineWrapper;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,6 +38,7 @@ final class ReaderQueries {
     private static final int MOST_VIEWS = 32;
 
     private static final int LONG_PER_CLIENT = 4;
+    private static final long CHECK_HELD_NANOS = 500_000_000;
     private static final long QUICK_NANOS = 150_000;
     private static final int AVERAGE_OF = 16;
     private static final String IN_DOUBT = "the state of this member is not confirmed";
@@ -61,6 +63,8 @@ final class ReaderQueries {
     private final ApplyLoop loop;
     private final Supplier<GroupMachine> machine;
     private final Rules rules;
+    /** The answers that wait for the applying loop. Readers go on while it is busy, and could fill the heap. */
+    private final Budget answerBytes;
 
     private final Map<SlowQueries.Request, Asked> open = new LinkedHashMap<>();
     private final Map<Bytes, Client> clients = new HashMap<>();
@@ -70,10 +74,12 @@ final class ReaderQueries {
     private final List<QueryJob> unsubmitted = new ArrayList<>();
     private List<Asked> held = new ArrayList<>();
     private @Nullable ReaderView newest;
+    private boolean checksHeld;
     private long usualNanos;
     private volatile boolean usuallyQuick;
 
-    private static final class Client {
+    private final class Client {
+        final Budget answers = answerBytes.part();
         final Semaphore longPermits = new Semaphore(LONG_PER_CLIENT);
         final Map<ReaderView, Integer> views = new HashMap<>();
         int queries;
@@ -88,6 +94,8 @@ final class ReaderQueries {
         this.loop = loop;
         this.machine = machine;
         this.rules = rules;
+        // One client can take half, which is what a connection would hold.
+        this.answerBytes = new Budget(2L * context.limits().connectionOutboundBytes());
     }
 
     /** A client repeats a query that takes long. The answer to the first copy serves them all. */
@@ -103,7 +111,19 @@ final class ReaderQueries {
         if (hasRoom(asked)) {
             begin(asked);
         } else {
-            held.add(asked);
+            hold(asked);
+        }
+    }
+
+    /** A query keeps its client's share of the reads, so it must expire even if no other one ends. */
+    private void hold(Asked asked) {
+        held.add(asked);
+        if (!checksHeld) {
+            checksHeld = true;
+            loop.schedule(CHECK_HELD_NANOS, () -> {
+                checksHeld = false;
+                resumeHeld();
+            });
         }
     }
 
@@ -152,7 +172,7 @@ final class ReaderQueries {
         usuallyQuick = usualNanos < QUICK_NANOS;
         if (how == ReaderJob.End.DISPLACED) {
             asked.isLong = true;
-            held.add(asked);
+            hold(asked);
         } else {
             forget(asked);
             if (!standing.allows(Trust.Use.ANSWER) || standing.differsAt() != asked.differedAt) {
@@ -170,7 +190,9 @@ final class ReaderQueries {
     }
 
     private void withoutAnswer(PendingReads.Read query, ReaderJob.End how) {
-        if (how == ReaderJob.End.OVERDUE) {
+        if (how == ReaderJob.End.DONE) {
+            query.answer(context.frames().noAnswer(query.id(), ClientFrames.NO_ROOM_FOR_ANSWER));
+        } else if (how == ReaderJob.End.OVERDUE) {
 
             refuse(query, ErrorCode.BUSY, "the query has not ended in time; read less at once, or raise the timeout");
         } else if (how == ReaderJob.End.CANCELLED) {
@@ -187,14 +209,17 @@ final class ReaderQueries {
     }
 
     private void resumeHeld() {
+        long now = context.clock().monotonicNanos();
         List<Asked> all = held;
         held = new ArrayList<>();
         for (Asked asked : all) {
             if (!standing.allows(Trust.Use.ANSWER)) {
                 forget(asked);
                 refuse(asked.read, ErrorCode.NOT_LEADER, IN_DOUBT);
+            } else if (asked.read.refuseIfLate(context.frames(), now)) {
+                forget(asked);
             } else if (!hasRoom(asked)) {
-                held.add(asked);
+                hold(asked);
             } else if (rules.admits(asked.read, machine.get())) {
                 begin(asked);
             } else {
@@ -294,7 +319,16 @@ final class ReaderQueries {
 
         @Override
         public void ended(ReaderJob.End how, @Nullable ReaderAnswer answer, long nanos) {
-            Runnable task = () -> finish(this, how, answer, nanos);
+            ReaderAnswer kept = client.answers.left() > 0 ? answer : null;
+            if (answer != null && kept == null) {
+                abandoned(answer.call());
+            }
+            int bytes = kept == null || kept.bytes() == null ? 0 : kept.bytes().length();
+            client.answers.add(bytes);
+            Runnable task = () -> {
+                client.answers.giveBack(bytes);
+                finish(this, how, kept, nanos);
+            };
             // Other ends come from within the machine's call, or from threads that must not run it.
             if (how == ReaderJob.End.DONE) {
                 loop.executeHereWhenIdle(task);

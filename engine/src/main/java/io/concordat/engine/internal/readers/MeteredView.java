@@ -36,13 +36,20 @@ record MeteredView(ReaderView frozen, Meter meter) implements View {
     @Override
     public void scan(KeyRange range, Visitor visitor) {
         meter.read(0);
+        // The machine may throw the same exception as the store, as a parser of JSON does.
+        boolean[] inVisitor = {false};
         try {
             frozen.entries().scan(range, (key, value) -> {
                 meter.read((long) key.length() + value.length());
-                return visitor.visit(key, value);
+                inVisitor[0] = true;
+                boolean continues = visitor.visit(key, value);
+                inVisitor[0] = false;
+                return continues;
             });
         } catch (UncheckedIOException e) {
-            meter.storeFailed();
+            if (!inVisitor[0]) {
+                meter.storeFailed();
+            }
             throw e;
         }
     }

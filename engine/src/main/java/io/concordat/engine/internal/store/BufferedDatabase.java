@@ -135,7 +135,7 @@ final class BufferedDatabase {
         flush();
         SharedSnapshot present =
                 new SharedSnapshot(slowReads.ofWorkingState(latch.reading(database::snapshot)), version);
-        return new PagedView(present, latch, view -> present::release);
+        return new PagedView(present, latch);
     }
 
     /** Only between batches. */
@@ -146,7 +146,7 @@ final class BufferedDatabase {
         }
         EntrySource entries = latch.reading(database::snapshot);
         SharedSnapshot present = new SharedSnapshot(rehearsal ? slowReads.ofRehearsal(entries) : entries, version);
-        return new PagedView(present, new FailureLatch(), view -> present::release);
+        return new PagedView(present, new FailureLatch());
     }
 
     View freezePresent() {

@@ -19,12 +19,22 @@ final class PagedView implements View {
     private final SharedSnapshot snapshot;
     private final FailureLatch latch;
     private final Cleaner.Cleanable release;
+    private final boolean scansOutlastClose;
     private volatile boolean closed;
+
+    /** The only user of its snapshot. Close it exactly once: that frees the snapshot even if a visitor hangs. */
+    PagedView(SharedSnapshot snapshot, FailureLatch latch) {
+        this.snapshot = snapshot;
+        this.latch = latch;
+        this.release = snapshot::release;
+        this.scansOutlastClose = false;
+    }
 
     /** {@code releaseOf} gives the action that ends this view's use of the snapshot. */
     PagedView(SharedSnapshot snapshot, FailureLatch latch, Function<View, Cleaner.Cleanable> releaseOf) {
         this.snapshot = snapshot;
         this.latch = latch;
+        this.scansOutlastClose = true;
         this.release = releaseOf.apply(this);
     }
 
@@ -56,7 +66,14 @@ final class PagedView implements View {
         if (end != null && end.compareTo(range.start()) <= 0) {
             return List.of();
         }
-        return latch.reading(() -> snapshot.entries.page(range));
+        if (!snapshot.retain()) {
+            throw new IllegalStateException("this view of the store was closed during a scan");
+        }
+        try {
+            return latch.reading(() -> snapshot.entries.page(range));
+        } finally {
+            snapshot.release();
+        }
     }
 
     @Override
@@ -66,6 +83,10 @@ final class PagedView implements View {
 
     @Override
     public void scan(KeyRange range, Visitor visitor) {
+        if (!scansOutlastClose) {
+            visitPages(range, visitor);
+            return;
+        }
         beginRead();
         try {
             visitPages(range, visitor);

@@ -1,12 +1,12 @@
 package io.concordat.engine.internal.usage;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import io.concordat.api.KeyRange;
 import io.concordat.bytes.Bytes;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.ToLongFunction;
 

@@ -3,12 +3,16 @@ package io.concordat.engine.internal.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.bytes.Bytes;
+import io.concordat.config.Limits;
 import io.concordat.engine.internal.context.Outvoted;
 import io.concordat.engine.internal.execution.FaultyKeyedStore;
 import io.concordat.engine.internal.store.StoreState;
 import io.concordat.runtime.Budget;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -222,6 +226,73 @@ class ReaderQueriesTest {
         assertThat(group.backpressure).extracting("reads").isInstanceOfSatisfying(Budget.class, admitted -> assertThat(
                         admitted.take(100))
                 .isTrue());
+    }
+
+    @Test
+    void aLongQueryWaitsForItsTurnOnlyUntilItsDeadline() {
+        List<String> whileOthersRun = new ArrayList<>();
+        during("long", state -> {
+            group.stage.advance(Duration.ofMillis(101));
+            state.get(KEY);
+            boolean hasLastPermit = Collections.frequency(group.onReaders, "long") == 4;
+            group.runReaders();
+            if (hasLastPermit) {
+                group.stage.advance(ReadingGroup.TIMEOUT.minusSeconds(3));
+                whileOthersRun.addAll(group.answers());
+            }
+        });
+        IntStream.range(0, 6).forEach(id -> group.ask(id, "long"));
+        group.runReaders();
+
+        assertThat(whileOthersRun).containsExactly("BUSY", "BUSY");
+        assertThat(group.answers()).hasSize(6).endsWith("none", "none", "none", "none");
+    }
+
+    @Test
+    void fewLargeAnswersWaitForABusyGroupAndAnotherClientKeepsItsRoom() {
+        int bytes = Limits.DEFAULTS.connectionOutboundBytes() / 16;
+        FakeClient other = new FakeClient(ContractNode.OTHER_CLIENT);
+        group.run("k=" + "x".repeat(bytes));
+        IntStream.range(0, 40).forEach(id -> group.ask(id, "k"));
+        IntStream.range(0, 40).forEach(id -> group.ask(other, id, "small"));
+        group.stage.hold("apply-main");
+        group.runReaders();
+        group.stage.release();
+
+        assertThat(Collections.frequency(group.answers(), "BUSY")).isEqualTo(24);
+        assertThat(other.answers()).hasSize(40).allMatch(answer -> answer.getError()
+                .isEmpty());
+        assertThat(answersAfter("k").get(40)).hasSize(bytes);
+    }
+
+    @Test
+    void aReaderThatHangsInAScanPinsNoViewAfterItsDeadline() {
+        List<Integer> views = new ArrayList<>();
+        group.run("k=1");
+        during(
+                "k",
+                state -> state.scan(KeyRange.all(), (key, value) -> {
+                    views.add(group.store.openViews);
+                    group.stage.advance(ReadingGroup.TIMEOUT.plusSeconds(1));
+                    return views.add(group.store.openViews);
+                }));
+
+        assertThat(answersAfter("k")).containsExactly("BUSY");
+        assertThat(views).containsExactly(1, 0);
+        assertThat(group.store.openViews).isZero();
+    }
+
+    @Test
+    void anIoExceptionOfAVisitorDoesNotRepeatTheQueryOnTheGroupsThread() {
+        group.run("k=1");
+        during(
+                "k",
+                state -> state.scan(KeyRange.all(), (key, value) -> {
+                    throw new UncheckedIOException(new IOException("malformed JSON"));
+                }));
+
+        assertThat(answersAfter("k")).containsExactly("INTERNAL");
+        assertThat(group.callsOf("query")).isEqualTo(1);
     }
 
     @Test
