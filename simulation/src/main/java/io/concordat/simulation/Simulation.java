@@ -7,13 +7,13 @@ import io.concordat.config.internal.AgreedLimits;
 import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import io.concordat.simulation.internal.byzantine.HostileDialer;
 import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
 import io.concordat.simulation.internal.cpu.CpuFault;
 import io.concordat.simulation.internal.faults.HandoverCrashes;
+import io.concordat.simulation.internal.machines.OnSimulatedDisk;
 import io.concordat.simulation.internal.plan.ChangeKind;
 import io.concordat.simulation.internal.plan.FaultSelection;
 import io.concordat.simulation.internal.plan.GreyFault;
@@ -133,7 +133,7 @@ public final class Simulation {
     public static Supplier<StateMachine> onDisk(Supplier<? extends StateMachine> machines) {
         Objects.requireNonNull(machines, "machines");
         // Concordat.onDisk would call the supplier at once, and refuse a single object.
-        return () -> MachineOnDisk.unbound(machines.get());
+        return new OnSimulatedDisk(machines);
     }
 
     /** Whether a query that throws fails its seed, as a command does. By default, the first one is only printed. */

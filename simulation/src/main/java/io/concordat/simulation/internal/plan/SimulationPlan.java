@@ -15,6 +15,7 @@ import io.concordat.simulation.internal.cpu.Costs;
 import io.concordat.simulation.internal.cpu.CpuFault;
 import io.concordat.simulation.internal.cpu.Load;
 import io.concordat.simulation.internal.machines.MemberMachines;
+import io.concordat.simulation.internal.machines.OnSimulatedDisk;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -142,7 +143,8 @@ public final class SimulationPlan implements Cloneable {
 
     /** A machine on disk cannot run under the older engine revisions. */
     boolean needsNewestRevision() {
-        return Stream.concat(Stream.of(workload.machine()), upgrades.stream()).anyMatch(DiskMachines.class::isInstance);
+        return Stream.concat(Stream.of(workload.machine()), upgrades.stream())
+                .anyMatch(each -> each instanceof DiskMachines || each instanceof OnSimulatedDisk);
     }
 
     public MemberMachines machinesOfNewMember(String group) {
