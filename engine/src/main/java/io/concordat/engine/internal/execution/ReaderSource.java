@@ -26,6 +26,12 @@ public final class ReaderSource {
         return executing.group();
     }
 
+    /** Warns once. */
+    public void opensTooSlowly() {
+        executing.warn("a query was refused as late while its reader was in open(). Each new reader calls the supplier"
+                + " and open(): let them read little, or remove @ConcurrentReads.");
+    }
+
     /** Warns once for each place in the code. */
     public void cannotOpen(MachineFailure failure) {
         executing.warn("a reader has failed in " + failure.place() + ". Queries stop the writes while no reader opens:"

@@ -43,6 +43,8 @@ public final class QueryJob extends ReaderJob {
     private volatile long began;
     private volatile boolean answering;
     private volatile boolean isLong;
+    private volatile @Nullable Long halfLongAt;
+    private volatile boolean displaced;
     private @Nullable ReaderAnswer answer;
 
     /** Takes over one use of {@code frozen}. */
@@ -71,13 +73,16 @@ public final class QueryJob extends ReaderJob {
 
     @Override
     void work() {
-        MachineReader reader = openReader();
+        MachineReader reader = openInTime();
         began = readers.clock.monotonicNanos();
         answering = true;
         try {
             answer = reader.query(frozen, view, sender.clientKey(), sender.query());
         } catch (CancellationException e) {
-            sender.abandoned(reader.lastCall());
+            // A displaced query has not failed, and counts when it runs again.
+            if (!displaced) {
+                sender.abandoned(reader.lastCall());
+            }
             throw e;
         }
         if (answer.failure() != null) {
@@ -85,13 +90,37 @@ public final class QueryJob extends ReaderJob {
         }
     }
 
+    /** The sender of a late query is told only of an overload, so the log must name a slow {@code open}. */
+    private MachineReader openInTime() {
+        long before = readers.clock.monotonicNanos();
+        try {
+            return openReader();
+        } catch (CancellationException e) {
+            long now = readers.clock.monotonicNanos();
+            if (sender.isLate(now) && now - before >= LONG_NANOS) {
+                readers.source.opensTooSlowly();
+            }
+            throw e;
+        }
+    }
+
     @Override
     public void read(long bytes) {
         long now = requireRunning();
-        if (answering && !isLong && now - began >= LONG_NANOS && !becomesLong()) {
+        if (answering && !isLong && hasRunLong(now) && !becomesLong()) {
+            displaced = true;
             end(End.DISPLACED);
             requireNotEnded();
         }
+    }
+
+    /** The time passes in two halves with a read between them, so one pause of the JVM or the disk is not enough. */
+    private boolean hasRunLong(long now) {
+        Long half = halfLongAt;
+        if (half == null && now - began >= LONG_NANOS / 2) {
+            halfLongAt = now;
+        }
+        return half != null && now - half >= LONG_NANOS / 2;
     }
 
     private synchronized boolean becomesLong() {

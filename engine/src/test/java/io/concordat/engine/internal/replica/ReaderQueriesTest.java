@@ -11,6 +11,7 @@ import io.concordat.engine.internal.context.Outvoted;
 import io.concordat.engine.internal.execution.FaultyKeyedStore;
 import io.concordat.engine.internal.store.StoreState;
 import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -38,6 +39,13 @@ class ReaderQueriesTest {
                 action.accept(state);
             }
         };
+    }
+
+    private void readForLong(KeyedState state) {
+        for (int i = 0; i < 10; i++) {
+            group.stage.advance(Duration.ofMillis(10));
+            state.get(KEY);
+        }
     }
 
     private List<String> answersAfter(String query) {
@@ -213,8 +221,7 @@ class ReaderQueriesTest {
         AtomicInteger running = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         during("long", state -> {
-            group.stage.advance(Duration.ofMillis(101));
-            state.get(KEY);
+            readForLong(state);
             most.accumulateAndGet(running.incrementAndGet(), Math::max);
             group.runReaders();
             running.decrementAndGet();
@@ -223,6 +230,7 @@ class ReaderQueriesTest {
 
         assertThat(answersAfter("k")).hasSize(21).startsWith("short").containsOnly("short", "none");
         assertThat(most).hasValue(4);
+        assertThat(group.callsOf("query")).isEqualTo(21);
         assertThat(group.backpressure).extracting("reads").isInstanceOfSatisfying(Budget.class, admitted -> assertThat(
                         admitted.take(100))
                 .isTrue());
@@ -232,8 +240,7 @@ class ReaderQueriesTest {
     void aLongQueryWaitsForItsTurnOnlyUntilItsDeadline() {
         List<String> whileOthersRun = new ArrayList<>();
         during("long", state -> {
-            group.stage.advance(Duration.ofMillis(101));
-            state.get(KEY);
+            readForLong(state);
             boolean hasLastPermit = Collections.frequency(group.onReaders, "long") == 4;
             group.runReaders();
             if (hasLastPermit) {
@@ -293,6 +300,33 @@ class ReaderQueriesTest {
 
         assertThat(answersAfter("k")).containsExactly("INTERNAL");
         assertThat(group.callsOf("query")).isEqualTo(1);
+    }
+
+    @Test
+    void onePauseDoesNotPutAShortQueryBehindTheLongOnes() {
+        group.run("k=short");
+        group.inReader = (request, state) -> {
+            if (request.equals("long")) {
+                readForLong(state);
+                group.runReaders();
+            } else if (request.equals("k")) {
+                group.stage.advance(Duration.ofMillis(500));
+                state.get(KEY);
+            }
+        };
+        IntStream.range(0, 4).forEach(id -> group.ask(id, "long"));
+
+        assertThat(answersAfter("k")).hasSize(5).startsWith("short");
+        assertThat(group.onReaders).containsOnlyOnce("k");
+    }
+
+    @Test
+    void anOpenThatOutlastsItsQueryIsNamed() {
+        List<String> warnings = new ArrayList<>();
+        during("open", state -> group.stage.advance(ReadingGroup.TIMEOUT));
+
+        assertThat(Logs.muted(() -> answersAfter("k"), warnings::add)).containsExactly("BUSY");
+        assertThat(warnings).singleElement().asString().contains("open()", "read little");
     }
 
     @Test
