@@ -21,9 +21,10 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -48,7 +49,7 @@ final class HttpListener implements AutoCloseable {
             1,
             0,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_CONNECTIONS),
+            newestFirst(),
             task -> threads.create("concordat-http-pages", task));
     /** The oldest first. Confined to the thread of {@link #group}. */
     private final Set<Channel> open = new LinkedHashSet<>();
@@ -79,12 +80,30 @@ final class HttpListener implements AutoCloseable {
         }
     }
 
+    /**
+     * A scraper that has given up looks like one that has shut down only its output. In the order of arrival, a backlog
+     * would make every page too late for its scraper.
+     */
+    @SuppressWarnings("serial")
+    private static BlockingQueue<Runnable> newestFirst() {
+        return new LinkedBlockingDeque<>(MAX_CONNECTIONS) {
+            @Override
+            public boolean offer(Runnable page) {
+                if (remainingCapacity() == 0) {
+                    // Its connection is closed already, or will be at its deadline.
+                    pollLast();
+                }
+                return offerFirst(page);
+            }
+        };
+    }
+
     private CompletableFuture<Answer> answer(String path, Function<String, Answer> pages) {
         try {
             return CompletableFuture.supplyAsync(
                     () -> pages.apply(path), PROBES.contains(path) ? Runnable::run : renderer);
-        } catch (RejectedExecutionException full) {
-            return CompletableFuture.completedFuture(Answer.text(503, "too many requests wait; try again later"));
+        } catch (RejectedExecutionException closed) {
+            return CompletableFuture.completedFuture(Answer.text(503, "the node is stopping"));
         }
     }
 

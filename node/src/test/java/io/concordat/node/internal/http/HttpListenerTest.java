@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +29,7 @@ class HttpListenerTest {
     private final Thread creator = Thread.currentThread();
     private final CompletableFuture<Thread> server = new CompletableFuture<>();
     private final CompletableFuture<Void> scrapeMayEnd = new CompletableFuture<>();
+    private final AtomicInteger scrapes = new AtomicInteger();
     private final List<Socket> sockets = new ArrayList<>();
 
     HttpListenerTest() throws IOException {
@@ -35,6 +37,7 @@ class HttpListenerTest {
             server.complete(Thread.currentThread());
             if (path.equals("/metrics")) {
                 scrapeMayEnd.join();
+                return SingleRequest.Answer.text(200, "scrape " + scrapes.incrementAndGet());
             }
             return SingleRequest.Answer.text(200, path.equals("/large") ? "x".repeat(LARGE_BYTES) : path);
         });
@@ -62,6 +65,12 @@ class HttpListenerTest {
         return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
+    private Socket beginScrape() throws IOException {
+        Socket scrape = connect();
+        scrape.getOutputStream().write("GET /metrics HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        return scrape;
+    }
+
     @Test
     void onlyWellFormedReadsAreServed() throws IOException {
         assertThat(ask("GET /readyz?verbose HTTP/1.0"))
@@ -75,8 +84,7 @@ class HttpListenerTest {
 
     @Test
     void probesAreAnsweredDuringAScrape() throws IOException {
-        Socket scrape = connect();
-        scrape.getOutputStream().write("GET /metrics HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        Socket scrape = beginScrape();
         scrape.shutdownOutput();
         server.join();
         assertThat(ask("GET /livez HTTP/1.1")).startsWith("HTTP/1.1 200");
@@ -85,7 +93,30 @@ class HttpListenerTest {
         scrapeMayEnd.complete(null);
         assertThat(scrape.getInputStream().readAllBytes())
                 .asString(StandardCharsets.UTF_8)
-                .endsWith("/metrics\n");
+                .endsWith("scrape 1\n");
+    }
+
+    @Test
+    void aScrapeDoesNotWaitForThoseThatHaveGivenUp() throws IOException {
+        beginScrape();
+        server.join();
+        for (int i = 0; i < HttpListener.MAX_CONNECTIONS; i++) {
+            beginScrape().close();
+        }
+        awaitRequestsRead();
+        Socket patient = beginScrape();
+        awaitRequestsRead();
+        scrapeMayEnd.complete(null);
+
+        assertThat(patient.getInputStream().readAllBytes())
+                .asString(StandardCharsets.UTF_8)
+                .endsWith("scrape 2\n");
+    }
+
+    /** The one socket thread accepts earlier connections before one probe, and reads them before the next. */
+    private void awaitRequestsRead() throws IOException {
+        ask("GET /livez HTTP/1.1");
+        ask("GET /livez HTTP/1.1");
     }
 
     @Test
