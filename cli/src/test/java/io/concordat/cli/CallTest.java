@@ -339,6 +339,7 @@ class CallTest {
                 "Weigh | {'parcel':{'code':'\\ud800'}} | half of a surrogate pair",
                 "Tune | {'level':200} | out of range",
                 "Weigh | {'parcel':{'weight':1e999}} | out of range",
+                "Weigh | {'parcel':{'weight':0.01e-999}} | out of range",
                 "Weigh | {'parcel':{'code':{'hex':'xy'}}} | field parcel.code",
                 "Weigh | {'parcel':{'prices':{'today':1}}} | ISO 8601",
                 "Place | {'order':{'id':''}} | field order.id: Invalid UUID",

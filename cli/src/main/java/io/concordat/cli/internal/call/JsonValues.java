@@ -84,7 +84,7 @@ final class JsonValues extends SimpleModule {
     }
 
     private static Number inRange(String text, Number parsed) {
-        if (Double.isInfinite(parsed.doubleValue()) && !text.equals(parsed.toString())) {
+        if (!CheckedNumbers.isInRange(text, parsed.doubleValue()) && !text.equals(parsed.toString())) {
             throw new IllegalArgumentException(text + " is out of range");
         }
         return parsed;

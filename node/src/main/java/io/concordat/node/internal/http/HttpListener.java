@@ -45,12 +45,7 @@ final class HttpListener implements AutoCloseable {
     private final OwnedThreads threads = new OwnedThreads();
     private final EventLoopGroup group = oneThread();
     private final ExecutorService renderer = new ThreadPoolExecutor(
-            1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            newestFirst(),
-            task -> threads.create("concordat-http-pages", task));
+            1, 1, 0, TimeUnit.SECONDS, newestFirst(), task -> threads.create("concordat-http-pages", task));
     /** The oldest first. Confined to the thread of {@link #group}. */
     private final Set<Channel> open = new LinkedHashSet<>();
 
