@@ -64,6 +64,28 @@ class OwnedStoresTest {
         assertThat(home).isDirectoryNotContaining("glob:**/concordat-stores-*");
     }
 
+    @Test
+    void aRemovedStoreLeavesTheOperatorsDirectoryForTheNextGroup() throws Exception {
+        Path target = home.resolve("target");
+        Files.createSymbolicLink(home.resolve("linked"), target);
+        Path ofVolume = Files.createDirectories(home.resolve("mounted/lost+found"));
+        try (RocksDbStores stores = new RocksDbStores(home)) {
+            assertThatThrownBy(() -> stores.of("linked")).hasMessageContaining("link to a missing directory");
+            Files.createDirectory(target);
+
+            for (String group : List.of("linked", "mounted", "plain")) {
+                stores.of(group).save("0");
+                stores.of(group).removed();
+            }
+
+            assertThat(target).isEmptyDirectory();
+            assertThat(ofVolume).exists();
+            assertThat(home.resolve("plain")).doesNotExist();
+            assertThat(stores.of("linked").checkpoints()).isEmpty();
+            assertThat(stores.of("mounted").checkpoints()).isEmpty();
+        }
+    }
+
     /** Afterwards the log alone no longer gives the state. */
     private static void fill(PortCluster cluster) {
         cluster.running.values().forEach(node -> eventually("it is ready", node::ready));

@@ -91,6 +91,7 @@ class RecoveryOnDiskTest {
         Files.createSymbolicLink(Files.createDirectory(stores).resolve(GROUP), Path.of("../../../../volume"));
         fill();
         recoverDyingAtEachStep();
+        assertThat(warnings).anyMatch(each -> each.startsWith(stores.resolve(GROUP) + " was a link to "));
         assertThat(append(undone(), "u")).isEqualTo("abcu");
     }
 

@@ -164,5 +164,12 @@ final class StoresSwap {
                     "The old stores stay in " + Files.readSymbolicLink(kept) + ". The link " + stores + " now leads to "
                             + Files.readSymbolicLink(stores) + ", so keep that folder when you delete them.");
         }
+        try (Stream<Path> old = Files.isDirectory(kept) ? Files.list(kept) : Stream.empty()) {
+            for (Path link : old.filter(Files::isSymbolicLink).sorted().toList()) {
+                warnings.accept(stores.resolve(link.getFileName()) + " was a link to " + Files.readSymbolicLink(link)
+                        + ", where the old store stays. To put the new store on that volume too, link to an empty"
+                        + " directory there before you start the member.");
+            }
+        }
     }
 }

@@ -9,7 +9,6 @@ import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DataFiles;
 import io.concordat.storage.DurableFiles;
 import java.io.Closeable;
-import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -64,10 +63,6 @@ public final class NodeStores implements Closeable {
 
     private RocksDbStore open(String group) {
         boolean missing = Files.notExists(directory.resolve(group));
-        if (missing && Files.isSymbolicLink(directory) && Files.notExists(directory)) {
-            throw new IOError(new IOException(directory
-                    + " is a link to a missing directory: mount the volume of the stores, or correct the link"));
-        }
         RocksDbStore store = stores.of(group);
         if (missing) {
             created.add(group);

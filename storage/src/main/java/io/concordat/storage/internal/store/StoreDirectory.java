@@ -42,6 +42,7 @@ public final class StoreDirectory implements KeyedStore, Closeable {
     private volatile RocksDatabase database;
 
     public StoreDirectory(Path place) throws IOException {
+        requireTargets(place);
         DurableFiles.createDirectories(place);
         this.directory = place.toRealPath();
         this.linked = Files.isSymbolicLink(place);
@@ -69,6 +70,15 @@ public final class StoreDirectory implements KeyedStore, Closeable {
             throw e;
         }
         this.state = new StoreState(database);
+    }
+
+    private static void requireTargets(Path place) throws IOException {
+        for (Path path = place; path != null && Files.notExists(path); path = path.getParent()) {
+            if (Files.isSymbolicLink(path)) {
+                throw new IOException(
+                        path + " is a link to a missing directory: mount its volume, or correct the link");
+            }
+        }
     }
 
     /** How many stores this process has open. */
@@ -240,13 +250,17 @@ public final class StoreDirectory implements KeyedStore, Closeable {
     public void erase() throws IOException {
         close();
         for (Path file : list(directory)) {
-            if (!file.endsWith(StoreLock.FILE)) {
+            if (!file.endsWith(StoreLock.FILE) && !file.endsWith(StoreLock.OF_THE_VOLUME)) {
                 DurableFiles.deleteTree(file);
             }
         }
         DurableFiles.sync(directory);
+        PortableFiles.deleteIfExists(directory.resolve(StoreLock.FILE));
         // No store could be opened through a link without a target.
-        DurableFiles.deleteTree(linked ? directory.resolve(StoreLock.FILE) : directory);
+        if (!linked) {
+            // Fails for a mount point, which may stay.
+            boolean unused = directory.toFile().delete();
+        }
     }
 
     private static List<Path> list(Path directory) throws IOException {

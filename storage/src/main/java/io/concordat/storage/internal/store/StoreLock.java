@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 final class StoreLock implements Closeable {
     static final String FILE = "CONCORDAT-STORE";
 
+    /** A freshly formatted volume has this folder, which only root may read. */
+    static final String OF_THE_VOLUME = "lost+found";
+
     /** Closing a second channel to the locked file would release the lock of this process. */
     private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
@@ -24,7 +27,7 @@ final class StoreLock implements Closeable {
     /** {@code directory} is a real path. */
     StoreLock(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            if (!Files.exists(directory.resolve(FILE)) && !files.allMatch(file -> file.endsWith("lost+found"))) {
+            if (!Files.exists(directory.resolve(FILE)) && !files.allMatch(file -> file.endsWith(OF_THE_VOLUME))) {
                 throw new IOException(directory + " holds other files and is no store: choose an empty directory");
             }
         }
