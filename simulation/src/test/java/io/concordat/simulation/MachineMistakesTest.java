@@ -185,7 +185,8 @@ class MachineMistakesTest {
         } finally {
             System.setErr(original);
         }
-        return printed.toString(StandardCharsets.UTF_8);
+        // The first test of a JVM also gets the notice that there is no logging backend.
+        return printed.toString(StandardCharsets.UTF_8).replaceAll("(?m)^SLF4J.*\\R", "");
     }
 
     /** Sets two kinds of timers. Version 2 forgets to ask one of them. */
