@@ -22,6 +22,9 @@ public final class SlowReads {
     /** The most by which the past counts, in fast reads. */
     private static final int MOST_EVIDENCE = 256;
 
+    /** One batch must not end the rehearsals: a relay's acknowledgement alone reads a thousand cached entries. */
+    private static final int MOST_LOST_AT_ONCE = MOST_EVIDENCE / 3;
+
     private final LongSupplier clock;
     private final AtomicLong recent = new AtomicLong();
     private volatile boolean inCommands;
@@ -38,7 +41,8 @@ public final class SlowReads {
 
     /** Call it between batches. */
     public synchronized boolean prevail() {
-        evidence = Math.max(0, Math.min(MOST_EVIDENCE, evidence + recent.getAndSet(0)));
+        long change = Math.max(-MOST_LOST_AT_ONCE, recent.getAndSet(0));
+        evidence = Math.max(0, Math.min(MOST_EVIDENCE, evidence + change));
         return evidence > MOST_EVIDENCE / 2;
     }
 

@@ -47,8 +47,18 @@ class RehearsalsTest {
 
         group.store.nanosPerRead = 50_000;
         group.run(commands("again", 300));
+        group.run(commands("still", 300));
         assertThat(rehearsed("a=3", "b=3")).isEmpty();
         assertThat(group.store.openViews).isZero();
+    }
+
+    @Test
+    void oneBatchOfCachedReadsDoesNotEndTheRehearsals() {
+        slowDown();
+        group.store.nanosPerRead = 50_000;
+        group.run(commands("cached", 300));
+
+        assertThat(rehearsed("a=1", "b=1")).contains("b=1");
     }
 
     @Test
