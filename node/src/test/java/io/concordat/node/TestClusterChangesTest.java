@@ -3,12 +3,21 @@ package io.concordat.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.api.Codec;
+import io.concordat.api.Command;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Query;
+import io.concordat.api.TypedStateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Right;
 import io.concordat.client.ClientException;
 import io.concordat.services.counter.CounterClient;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A user's test changes its cluster. */
 @Tag("slow")
@@ -56,6 +65,61 @@ class TestClusterChangesTest {
             assertThat(counters.add("short", 1).get().orThrow()).isEqualTo(1);
             assertThatThrownBy(() -> counters.add("n".repeat(17), 1).get().orThrow())
                     .hasMessageContaining("16");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aNamedCallerHasOneKeyInAllGroupsWhichCanBeRestricted(String protocol) throws Exception {
+        try (TestCluster cluster = TestCluster.raft(4)
+                .set("protocol", protocol)
+                .host("g", Greeter::new)
+                .host("h", Greeter::new)
+                .start()) {
+            assertThatThrownBy(() -> cluster.group("g", "two words")).hasMessageContaining("cannot be the name");
+            assertThatThrownBy(() -> cluster.group("missing", "eve")).hasMessageContaining("no group 'missing'");
+            assertThat(greet(cluster, "g", "ann")).isEqualTo("ann");
+            assertThat(greet(cluster, "g", "member-b")).isEqualTo("member-b");
+            assertThat(greet(cluster, "h", "ann")).isEqualTo("ann");
+            assertThat(cluster.configuration().epoch()).isEqualTo(2);
+
+            Bytes key = cluster.configuration().clients().stream()
+                    .filter(client -> client.name().equals("ann"))
+                    .findFirst()
+                    .orElseThrow()
+                    .key();
+            cluster.change(next -> next.withRights(key, List.of(Right.write("h", ""))));
+            assertThatThrownBy(() -> greet(cluster, "g", "ann")).hasMessageContaining("WRONG_IDENTITY");
+            assertThat(greet(cluster, "h", "ann")).isEqualTo("ann");
+        }
+    }
+
+    private static String greet(TestCluster cluster, String group, String caller) throws Exception {
+        return cluster.group(group, Greeter.CODEC, caller)
+                .within(Duration.ofMinutes(1))
+                .submit("hello")
+                .get();
+    }
+
+    /** Tells each caller its name. */
+    static final class Greeter extends TypedStateMachine<String, String> {
+        static final Codec.Pair<String, String> CODEC = new Codec.Pair<>(Codec.UTF8, Codec.UTF8);
+
+        Greeter() {
+            super(CODEC);
+        }
+
+        @Override
+        public void open(KeyedState state) {}
+
+        @Override
+        protected String execute(String command, Command context) {
+            return context.clientName().orElse("");
+        }
+
+        @Override
+        protected String answer(String query, Query context) {
+            return query;
         }
     }
 

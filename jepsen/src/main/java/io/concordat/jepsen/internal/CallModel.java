@@ -2,6 +2,7 @@ package io.concordat.jepsen.internal;
 
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.model.Model;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -52,10 +53,11 @@ public record CallModel<S>(S initial, BiFunction<S, Operation, @Nullable S> rule
         return object.apply(operation);
     }
 
-    /** Unanswered calls with equal requests are interchangeable. */
+    /** Unanswered calls with equal requests and callers are interchangeable. */
     @Override
     public @Nullable Object effect(Operation operation) {
-        return operation.completed() ? null : request(operation).value();
+        RecordedValue request = request(operation);
+        return operation.completed() ? null : Arrays.asList(request.caller(), request.value());
     }
 
     /**

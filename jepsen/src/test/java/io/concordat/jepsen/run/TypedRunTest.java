@@ -3,9 +3,17 @@ package io.concordat.jepsen.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.api.Codec;
+import io.concordat.api.Command;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Query;
+import io.concordat.api.TypedStateMachine;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.cluster.LinkConditions;
 import io.concordat.jepsen.history.HistoryFile;
+import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.history.Operation.Interval;
+import io.concordat.jepsen.internal.RecordedValue;
 import io.concordat.jepsen.model.Model;
 import io.concordat.jepsen.run.AuctionMachine.Bid;
 import io.concordat.jepsen.run.AuctionMachine.Lot;
@@ -19,12 +27,15 @@ import io.concordat.jepsen.workload.TypedWorkload;
 import io.concordat.node.PortAllocator;
 import io.concordat.remote.ClusterConnection;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,6 +98,32 @@ class TypedRunTest {
         }
     }
 
+    /** Tells each caller its name. */
+    static final class Greeter extends TypedStateMachine<String, String> {
+        static final Codec.Pair<String, String> CODEC = new Codec.Pair<>(Codec.UTF8, Codec.UTF8);
+
+        Greeter() {
+            super(CODEC);
+        }
+
+        @Override
+        public void open(KeyedState state) {}
+
+        @Override
+        protected String execute(String command, Command context) {
+            return context.clientName().orElse("");
+        }
+
+        @Override
+        protected String answer(String query, Query context) {
+            return query;
+        }
+    }
+
+    private static TypedWorkload<String, String> greetings() {
+        return TypedWorkload.of(Greeter.class, Greeter.CODEC, random -> "hello", request -> false);
+    }
+
     private static Request fewLots(Random random) {
         String lot = "lot-" + random.nextInt(20);
         return random.nextBoolean() ? new Show(lot) : new Bid("id-" + random.nextLong(), lot, random.nextInt(1000));
@@ -145,6 +182,39 @@ class TypedRunTest {
                         300)
                 .assertLinearizable();
         assertThat(directory.resolve("cluster/node-1/data/stores/machine")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void theMachineTheModelAndTheHistoryGetTheSameCallers() throws Exception {
+        Set<String> seen = ConcurrentHashMap.newKeySet();
+        var workload = greetings().callers("ann", "member-b").checkedBy(0, (state, call) -> {
+            seen.add(call.caller());
+            return call.mayHaveReturned(call.caller()) ? state : null;
+        });
+        RunResult result = run(1, workload, 100);
+        result.assertLinearizable();
+        assertThat(seen).containsExactlyInAnyOrder("ann", "member-b");
+        RunDirectory.write(result);
+        assertThat(Files.readString(directory.resolve("history.edn"))).contains("hello from ann");
+    }
+
+    @Test
+    void aRunWithMoreCallersThanClientsIsRefused() {
+        assertThatThrownBy(() ->
+                        run(1, greetings().callers("a", "b", "c", "d", "e").onDisk(), 1))
+                .hasMessageContaining("need one client each, but the run has only 4");
+    }
+
+    @Test
+    void unansweredCallsOfDifferentCallersAreNotInterchangeable() {
+        Model<?> model = greetings().checkedBy(0, (state, call) -> state).model();
+        Object ofAnn = model.effect(unanswered("ann"));
+        assertThat(ofAnn).isEqualTo(model.effect(unanswered("ann"))).isNotEqualTo(model.effect(unanswered("ben")));
+    }
+
+    private static Operation unanswered(String caller) {
+        RecordedValue request = new RecordedValue("hello", false, caller);
+        return new Operation(0, 0, "command", null, request, null, false, Interval.of(0, Interval.NEVER));
     }
 
     @Test

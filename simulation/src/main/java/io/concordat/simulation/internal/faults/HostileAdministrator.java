@@ -98,7 +98,9 @@ final class HostileAdministrator {
     private Configuration takeover(Configuration next) {
         EnrolledClient second =
                 new EnrolledClient("accomplice", Hash.of(key.publicKey()).bytes(), true);
-        return random.chance(0.5) || next.clients().contains(second)
+        return random.chance(0.5)
+                        || next.clients().stream()
+                                .anyMatch(client -> client.name().equals(second.name()))
                 ? next.withSetting(Threshold.KEY, "1")
                 : next.withClients(Stream.concat(next.clients().stream(), Stream.of(second))
                         .toList());
