@@ -50,6 +50,7 @@ final class Sample implements AutoCloseable {
     private final int firstPort = PortAllocator.freeRun(4 * PORTS_PER_NODE);
     private final List<Node> running = new ArrayList<>();
     private final List<Closeable> stores = new ArrayList<>();
+    final AtomicInteger executedCopies = new AtomicInteger();
     private boolean fixed;
     private boolean storesMoved;
 
@@ -189,11 +190,15 @@ final class Sample implements AutoCloseable {
     private void hostOnDisk(NodeBuilder builder, Path home) {
         RocksDbStores beside = new RocksDbStores(storesBeside(home));
         stores.add(beside);
-        Function<String, Supplier<StateMachine>> onDisk = group ->
-                storesMoved ? Concordat.onDisk(() -> new Parcels(null)) : beside.onDisk(group, () -> new Parcels(null));
+        Function<String, Supplier<StateMachine>> onDisk = group -> storesMoved || release(name) >= 12
+                ? Concordat.onDisk(() -> new Parcels(null))
+                : beside.onDisk(group, () -> new Parcels(null));
         builder.host("moved", () -> new Parcels(null)).host("moved", onDisk.apply("moved"));
         if (home.endsWith("alone")) {
             builder.host("north", onDisk.apply("north"));
+            if (release(name) >= 12) {
+                builder.host("copies", Concordat.onDisk(() -> new Copies(executedCopies)));
+            }
         } else {
             builder.hostType("depot", group -> onDisk.apply(group).get());
         }

@@ -4,6 +4,7 @@ import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Node;
+import io.concordat.bytes.Bytes;
 import io.concordat.cli.Ran;
 import io.concordat.cli.released.Parcels.Accepted;
 import io.concordat.cli.released.Parcels.IdReused;
@@ -16,6 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,14 +36,14 @@ class StoredIdsAndOutboxTest {
 
     @Tag("nightly")
     @ParameterizedTest
-    @ValueSource(strings = {"0.10/raft-stopped", "0.10/pbft-killed"})
+    @ValueSource(strings = {"0.10/raft-stopped", "0.10/pbft-killed", "0.11/raft-stopped", "0.11/pbft-killed"})
     void aClusterOfAnEarlierReleaseAnswersRepeatsAndDeliversToo(String name) throws Exception {
         aClusterAnswersRepeatsAndDeliversWhatWasWaiting(name);
     }
 
     @Tag("smoke")
     @ParameterizedTest
-    @ValueSource(strings = {"0.11/raft-stopped", "0.11/pbft-killed"})
+    @ValueSource(strings = {"0.12/raft-stopped", "0.12/pbft-killed"})
     void aClusterAnswersRepeatsAndDeliversWhatWasWaiting(String name) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.acceptCopies();
@@ -56,7 +59,15 @@ class StoredIdsAndOutboxTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.10/alone-stopped", "0.10/alone-killed", "0.11/alone-stopped", "0.11/alone-killed"})
+    @ValueSource(
+            strings = {
+                "0.10/alone-stopped",
+                "0.10/alone-killed",
+                "0.11/alone-stopped",
+                "0.11/alone-killed",
+                "0.12/alone-stopped",
+                "0.12/alone-killed"
+            })
     void aGroupOfOneAnswersRepeatsAndDeliversWhatWasWaiting(String name) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.startAlone(node -> node.set("snapshot.every-commands", "30"));
@@ -66,7 +77,7 @@ class StoredIdsAndOutboxTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.10", "0.11"})
+    @ValueSource(strings = {"0.10", "0.11", "0.12"})
     void aBackupIsRestoredWithItsIdsAndMessages(String release) throws Exception {
         Path backup = Sample.STORED.resolve(release + "/pbft.backup");
         Ran.json("verify", backup.toString()).exits(0);
@@ -76,7 +87,7 @@ class StoredIdsAndOutboxTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.10", "0.11"})
+    @ValueSource(strings = {"0.10", "0.11", "0.12"})
     void aRestoredDirectoryThatNeverRanStartsWithItsIdsAndMessages(String release) throws Exception {
         try (Sample sample = new Sample(release + "/raft-restored", directory)) {
             assertRestored(sample);
@@ -90,6 +101,25 @@ class StoredIdsAndOutboxTest {
             sample.startAlone(node -> node.set("snapshot.every-commands", "30"));
 
             assertThat(continueEachGroup(sample)).containsOnly(Sample.VALUES + 1L);
+        }
+    }
+
+    @Test
+    void aLargeStoreStartsFromItsStopAndListenersGetTheSavedChanges() throws Exception {
+        try (Sample sample = new Sample("0.12/alone-stopped", directory)) {
+            Node node = sample.startAlone(builder -> builder.set("snapshot.every-commands", "30"));
+            List<Bytes> heard = new CopyOnWriteArrayList<>();
+
+            node.listen("copies", 0, batch -> batch.changes().forEach(change -> heard.add(change.command())));
+
+            eventually("all changes", () -> heard.size() >= Copies.COMMANDS);
+            assertThat(heard)
+                    .isEqualTo(IntStream.range(0, Copies.COMMANDS)
+                            .mapToObj(Copies::sample)
+                            .toList());
+            assertThat(node.group("copies").query(Bytes.utf8("9/28")).get().orThrow())
+                    .isEqualTo(Copies.sample(9));
+            assertThat(sample.executedCopies).hasValue(0);
         }
     }
 

@@ -85,7 +85,8 @@ class StoredRevisionThreeTest {
         "0.8/pbft-killed, 1",
         "0.9/pbft-killed, 1",
         "0.10/pbft-killed, 1",
-        "0.11/pbft-killed, 2"
+        "0.11/pbft-killed, 2",
+        "0.12/pbft-killed, 2"
     })
     void aReceiptStillProvesItsCommand(String name, long epoch) throws IOException {
         try (Sample sample = new Sample(name, directory)) {
