@@ -13,15 +13,18 @@ final class StallWatch {
     private final PbftCore core;
     private final SlotExecution execution;
     private final Checkpoints checkpoints;
-    /** A replica that starts with a full window may have waited for a long time already. */
-    private long reportFrom = Long.MIN_VALUE;
+    private final PeerContact contact;
+    private long reportFrom = Long.MAX_VALUE;
+    private boolean waited;
 
-    private boolean waited = true;
+    /** Such a replica may have waited for long, or may only be behind. The beats of a quorum show which. */
+    private boolean waitsSinceStart = true;
 
-    StallWatch(PbftCore core, SlotExecution execution, Checkpoints checkpoints) {
+    StallWatch(PbftCore core, SlotExecution execution, Checkpoints checkpoints, PeerContact contact) {
         this.core = core;
         this.execution = execution;
         this.checkpoints = checkpoints;
+        this.contact = contact;
     }
 
     /** Whether all slots of the window are executed, and none of its checkpoints has a proof. */
@@ -34,11 +37,12 @@ final class StallWatch {
             reportFrom = core.now() + PATIENCE_NANOS;
         }
         waited = waits();
+        waitsSinceStart &= waited;
     }
 
     /** Empty unless the group is stalled. */
     String describe() {
-        if (!waits()) {
+        if (!waits() || contact.executedByOthers() > core.slots.high()) {
             return "";
         }
         String stopped = "the group orders no commands after index " + core.slots.high() + ", because ";
@@ -48,7 +52,7 @@ final class StallWatch {
                     + " Correct it, stop all members, and run `concordat recover` on one of them"
                     + " (docs/use/machine-failures.md)";
         }
-        return core.now() < reportFrom
+        return core.now() < reportFrom && !(waitsSinceStart && contact.hasQuorum())
                 ? ""
                 : stopped + "too few members have signed the same checkpoint. Start the members that are down, and"
                         + " check the conditions of the others. If their states differ, restart them with a corrected"

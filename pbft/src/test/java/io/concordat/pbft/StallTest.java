@@ -2,6 +2,7 @@ package io.concordat.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.pbft.Certificates.Phase;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -30,10 +31,48 @@ class StallTest {
             member.rotten = false;
             member.start();
         }
-        assertThat(reports()).doesNotContain("");
+        assertThat(group.all)
+                .as("none is ready")
+                .allMatch(member -> member.protocol.servingLeader() == 0
+                        || !member.protocol.stall().isEmpty());
         group.pass(5_000);
 
         assertThat(reports()).allMatch(report -> report.contains("concordat recover"));
+    }
+
+    @Test
+    void aMemberThatRestartsReportsAStallAsSoonAsAQuorumConfirmsIt() {
+        group.member(3).rotten = true;
+        group.member(4).crash();
+        group.requests(140);
+
+        group.member(2).crash();
+        group.member(2).start();
+        group.pass(1_000);
+
+        assertThat(group.member(2).protocol.stall()).contains("Start the members that are down");
+    }
+
+    @Test
+    void aMemberThatRestartsWithAFullWindowReportsNoStallOfAGroupThatHasMovedOn() {
+        TestMember behind = group.member(4);
+        group.lose(flight -> flight.to() == 4
+                && !(flight.matches(Phase.PRE_PREPARE)
+                        || flight.matches(Phase.PREPARE)
+                        || flight.matches(Phase.COMMIT)));
+        group.requests(140);
+        assertThat(group.executed()).containsExactly(141L, 141L, 141L, 129L);
+
+        behind.crash();
+        behind.start();
+        group.pass(1_000);
+        assertThat(behind.protocol.stall()).as("before it hears the others").isEmpty();
+
+        group.lose(flight -> flight.to() == 4 && !(flight.message() instanceof PbftMessage.Beat));
+        group.pass(11_000);
+        assertThat(behind.protocol.stall())
+                .as("while the proofs are on their way")
+                .isEmpty();
     }
 
     @Test
