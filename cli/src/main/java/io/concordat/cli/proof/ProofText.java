@@ -4,13 +4,28 @@ import io.concordat.runtime.internal.MailedText;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Finds the JSON objects in a file that may have been mailed. No value of a proof contains a brace or a line break, so
  * wrapped rows can be joined. Only whole rows without a brace are skipped, so a damaged proof is never overlooked.
  */
 final class ProofText {
+    private static final Pattern ENCODED = Pattern.compile(
+            "(?im)^Content-(Type: *(text/html|multipart/)|Transfer-Encoding: *base64)|<(html|body|div|p|pre|br)[ />]");
+    private static final Pattern MARKUP = Pattern.compile("[<&]");
+
     private ProofText() {}
+
+    /** Whether this is HTML, or a mail with more than plain text. Such parts are not decoded. */
+    static boolean hasEncodedParts(String text) {
+        return ENCODED.matcher(text).find();
+    }
+
+    /** A mail program may put tags and entities even inside a long value. */
+    static boolean hasMarkup(String object) {
+        return MARKUP.matcher(object).find();
+    }
 
     /** At least one text. Each is still to be parsed. */
     static List<String> objects(String text) {

@@ -91,6 +91,10 @@ class DiskToolsTest {
         Map<Path, Hash> before = files("c");
 
         assertThat(ok("inspect state ./c/node-1 --group notes --key k")).contains("third");
+        assertThat(run("inspect state ./c/node-1 --type tenant=" + NoteBook.class.getName())
+                        .exits(2)
+                        .err())
+                .contains("no group or registered type 'tenant'", "notes");
         assertThat(List.of(ok(old), ok(old + " --base ./b"))).allMatch(out -> out.contains("second"));
         assertThat(ok("inspect log ./c/node-1 --replies --grep third" + CODE)).contains("second");
         assertThat(ok("verify ./c/node-1") + ok("verify ./b")).doesNotContain("durableStores", "unknownFiles");
@@ -222,6 +226,14 @@ class DiskToolsTest {
         members.remove(1).close();
         assertThat(run("verify ./c/node-1").exits(7).err()).contains("durable store", ".sst");
         Files.move(home.resolve("c/node-1/data"), home.resolve("aside"));
+        // Without the others, it cannot finish its recovery.
+        stop();
+        start(1).close();
+        assertThat(run("verify ./c/node-1").exits(7).err())
+                .contains("Start the member as it is")
+                .doesNotContain("aside");
+        start(2);
+        start(3);
         eventually("it has fetched the state", start(1)::ready);
         assertThat(NoteBook.write(members.get(1), "n2500=")).hasSize(36);
     }
@@ -287,7 +299,7 @@ class DiskToolsTest {
         write("k=", "other=kept");
         operator("snapshot save --all");
 
-        operator("snapshot save --purge");
+        assertThat(operator("snapshot save --purge").err()).doesNotContain("checkpoint", "not purged");
 
         eventually("no file has the value", () -> holdingTheSecret("c").isEmpty());
         assertThat(NoteBook.write(members.get(1), "other=")).isEqualTo("kept");

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -202,6 +203,31 @@ class ProofsTest {
             Files.writeString(file, mail + damaged);
             Ran.json("verify", file.toString(), "--keys", keys).exits(7);
         }
+    }
+
+    @Test
+    void aMailWithHtmlOrEncodedPartsIsUnreadableUnlessItsPlainTextIsForged() throws IOException {
+        Path file = saved("counter add html", 0);
+        String text = Files.readString(file).strip() + "\n";
+        String html = "Content-Type: text/html\n\n";
+        String escaped = "<div>" + text.replace("\"", "&quot;") + "</div>\n";
+
+        for (String mail : List.of(
+                text + html + escaped,
+                text + html + "<style>\np {margin:0}\n</style>\n",
+                html + text.replaceAll("\\p{XDigit}{30}", "$0<wbr>"),
+                escaped,
+                "Content-Transfer-Encoding: base64\n\n"
+                        + Base64.getMimeEncoder().encodeToString(Files.readAllBytes(file)))) {
+            Files.writeString(file, mail);
+            Ran refused =
+                    Ran.concordat("verify", file.toString(), "--keys", keys).exits(2);
+            assertThat(refused.out()).isEmpty();
+            assertThat(refused.err()).contains("cannot be read", "plain text");
+        }
+
+        Files.writeString(file, text.replace("\"result\":\"", "\"result\":\"00") + html + escaped);
+        Ran.json("verify", file.toString(), "--keys", keys).exits(7);
     }
 
     @Test

@@ -193,10 +193,7 @@ final class LogOpener {
                         null);
             }
             if (watermark.stateLost()) {
-                return new Recovery.StateLoss(
-                        watermark.copied()
-                                ? COPIED
-                                : "the node stopped before it had recovered from an earlier state loss");
+                return new Recovery.StateLoss(watermark.copied() ? COPIED : LogAudit.UNFINISHED_RECOVERY);
             }
             if (copied) {
                 return new Recovery.StateLoss(COPIED);

@@ -1,6 +1,8 @@
 package io.concordat.node.internal.directory;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.error.internal.Advice;
 import io.concordat.files.NodeFile;
 import io.concordat.runtime.internal.Owner;
 import io.concordat.runtime.internal.PortableFiles;
@@ -107,7 +109,7 @@ final class StoresSwap {
                 PortableFiles.delete(store);
                 DurableFiles.sync(stores);
             } else {
-                rename(store, target);
+                renameStore(store, target);
             }
         }
         if (Files.exists(gathered) && !isKept(gathered)) {
@@ -117,6 +119,19 @@ final class StoresSwap {
             } catch (AtomicMoveNotSupportedException otherVolume) {
                 linkIfPossible();
             }
+        }
+    }
+
+    /** Both are on one mount. A dry run cannot tell in which layer of an overlay a directory lies. */
+    private static void renameStore(Path store, Path target) throws IOException {
+        try {
+            rename(store, target);
+        } catch (AtomicMoveNotSupportedException e) {
+            throw StorageException.failed(
+                    Advice.with(
+                            "the file system cannot rename " + store + ", as happens in a lower layer of an overlay",
+                            "Copy the node's whole directory with `cp -a` to an ordinary volume, and continue with that copy."),
+                    e);
         }
     }
 
