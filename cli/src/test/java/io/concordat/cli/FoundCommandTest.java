@@ -49,7 +49,12 @@ class FoundCommandTest {
     @Test
     void rotationIsRecommendedUnlessItIsSet() {
         String check = "found b" + TERMS + " --dry-run";
-        assertThat(run(check).exits(0).err()).contains("--set pbft.rotation-interval=5s");
+        assertThat(run(check).exits(0).err())
+                .contains(
+                        "--set pbft.rotation-interval=5s",
+                        "log.unexecuted-commands",
+                        "admin.approvals",
+                        "block an upgrade");
         assertThat(run(check + " --set pbft.rotation-interval=1m").exits(0).err())
                 .doesNotContain("rotation");
     }

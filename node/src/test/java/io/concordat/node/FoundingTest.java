@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -99,6 +100,43 @@ class FoundingTest {
     @Test
     void raftFoundersServeAndACorrectedOneRecoversAndIsReplaced() throws Exception {
         foundWithOneMistake("raft");
+    }
+
+    @Test
+    void eachMissingDefenceHasOneWarningWhoseAdviceRemovesIt() throws IOException {
+        assertThat(with(SETTINGS).warnings()).hasSize(4);
+        assertThat(new Founding("raft", lines, admin, SETTINGS).warnings()).isEmpty();
+
+        List<String> admins = List.of(
+                admin,
+                Founding.prepareAdministrator(root.resolve("x")),
+                Founding.prepareAdministrator(root.resolve("y")));
+        Map<String, String> defended =
+                Map.of("admin.approvals", "2", "pbft.rotation-interval", "5s", "log.unexecuted-commands", "1000");
+        assertWarns(new Founding("pbft", lines.subList(0, 3), admins, defended), "tolerates no faulty member");
+        assertWarns(new Founding("pbft", lines, admins, defended), "can block an upgrade");
+        lines.add(Founding.prepare(root.resolve("e"), "e=127.0.0.1:" + PortAllocator.freeRun(2)));
+        assertThat(new Founding("pbft", lines, admins, defended).warnings()).isEmpty();
+        assertWarns(new Founding("raft", lines, admins, defended), "raft trusts every member");
+
+        for (String key : defended.keySet()) {
+            Map<String, String> without = new TreeMap<>(defended);
+            without.remove(key);
+            assertWarns(new Founding("pbft", lines, admins, without), key);
+        }
+        for (Map.Entry<String, String> weaker : List.of(
+                Map.entry("admin.approvals", "1"),
+                Map.entry("admin.approvals", "3"),
+                Map.entry("pbft.rotation-exempt", "main"),
+                Map.entry("pbft.replace-slow-primary", "false"))) {
+            Map<String, String> changed = new TreeMap<>(defended);
+            changed.put(weaker.getKey(), weaker.getValue());
+            assertWarns(new Founding("pbft", lines, admins, changed), weaker.getKey());
+        }
+    }
+
+    private static void assertWarns(Founding founding, String words) {
+        assertThat(founding.warnings()).singleElement().asString().contains(words);
     }
 
     @Test

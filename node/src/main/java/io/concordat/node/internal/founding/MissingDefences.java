@@ -1,0 +1,67 @@
+package io.concordat.node.internal.founding;
+
+import io.concordat.approval.internal.Threshold;
+import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.UnexecutedCommands;
+import io.concordat.config.Settings;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What one party could do to the others under the terms of a founding. These are only warnings, because the defaults of
+ * epoch 0 are frozen. Other terms remove each of them.
+ */
+final class MissingDefences {
+    private static final int FEWEST_PBFT_VOTERS = 4;
+
+    private MissingDefences() {}
+
+    static List<String> of(String protocol, int founders, int administrators, Settings agreed) {
+        boolean pbft = protocol.equals("pbft");
+        boolean joint = Threshold.isJoint(agreed);
+        List<String> found = new ArrayList<>();
+        if (!joint && (pbft || administrators > 1)) {
+            found.add("each administrator can change the cluster alone. To require several, give each party an"
+                    + " administrator, and set " + Threshold.KEY + " above 1.");
+        }
+        if (joint && Threshold.of(agreed) == administrators) {
+            found.add("every change needs all administrators, so one refusal or lost key stops all changes. Keep "
+                    + Threshold.KEY + " below their number.");
+        }
+        if (joint && protocol.equals("raft")) {
+            found.add("raft trusts every member, so the operator of one member can get round the approvals. If the"
+                    + " parties distrust each other, choose pbft.");
+        }
+        if ((pbft || joint) && agreed.text(UnexecutedCommands.KEY, "").isEmpty()) {
+            found.add("one key can fill a log with slow commands, and so hold up all clients and its own"
+                    + " revocation. To bound that, set " + UnexecutedCommands.KEY + ", for example to 1000.");
+        }
+        if (pbft) {
+            found.addAll(againstOneMember(founders, agreed));
+        }
+        return List.copyOf(found);
+    }
+
+    private static List<String> againstOneMember(int founders, Settings agreed) {
+        List<String> found = new ArrayList<>();
+        if (agreed.text(Rotation.KEY, "").isEmpty()) {
+            found.add("without rotation, a malicious primary can slow the cluster down until it is dismissed. To bound"
+                    + " that, all parties found with the same interval, as in --set " + Rotation.KEY + "=5s, or later"
+                    + " run `concordat config set " + Rotation.KEY + " 5s`.");
+        } else if (!agreed.text(Rotation.EXEMPT, "").isEmpty()) {
+            found.add("a malicious primary can slow the groups in " + Rotation.EXEMPT
+                    + " down until it is dismissed. To bound that, leave that setting out.");
+        }
+        if (!agreed.text(Rotation.REPLACE_SLOW, "").isEmpty() && !agreed.flag(Rotation.REPLACE_SLOW, true)) {
+            found.add("a primary is not replaced for being slow. To have it replaced, leave out "
+                    + Rotation.REPLACE_SLOW + ".");
+        }
+        if (founders < FEWEST_PBFT_VOTERS) {
+            found.add("with fewer than four founders, pbft tolerates no faulty member. Found with at least five.");
+        } else if (founders == FEWEST_PBFT_VOTERS) {
+            found.add("one of four founders can block an upgrade: it needs every voter, and a fourth voter can only be"
+                    + " replaced, not removed. To avoid that, found with at least five.");
+        }
+        return found;
+    }
+}
