@@ -163,6 +163,10 @@ public final class CommandFailed extends RuntimeException {
         return code;
     }
 
+    public String expected() {
+        return expected;
+    }
+
     public int exit() {
         return exit;
     }

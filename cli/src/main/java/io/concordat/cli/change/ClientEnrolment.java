@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Right;
+import io.concordat.change.internal.ClientNames;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.cli.CommandFailed;
 import io.concordat.client.ClientException;
@@ -86,6 +87,18 @@ record ClientEnrolment(String name, ClientFile drawn, Path directory, List<Right
         }
         undo();
         return false;
+    }
+
+    static String validName(String name) {
+        if (!name.matches(ClientNames.CHOSEN)) {
+            throw CommandFailed.usage(
+                    "'" + name + "' cannot be the name of a client", "up to 63 letters, digits, . _ - @");
+        }
+        return name;
+    }
+
+    static boolean isCalled(EnrolledClient client, String nameOrKey) {
+        return client.name().equals(nameOrKey) || client.key().toHex().equalsIgnoreCase(nameOrKey);
     }
 
     static void requireFree(Configuration present, EnrolledClient added) {

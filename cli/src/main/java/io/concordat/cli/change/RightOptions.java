@@ -3,8 +3,11 @@ package io.concordat.cli.change;
 import io.concordat.change.Right;
 import io.concordat.cli.CommandFailed;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +15,9 @@ import picocli.CommandLine.Option;
 
 /** The rights that a command gives to a client. */
 final class RightOptions {
+    /** A semicolon or a quote in a prefix is far more likely a wrong separator, or a shell's habit. */
+    private static final Pattern WRITTEN = Pattern.compile("(?i)(read|write):([^: ]+):([^ ;'\"\\p{Pi}\\p{Pf}]*)");
+
     @Option(
             names = "--read",
             paramLabel = "PREFIX",
@@ -55,6 +61,30 @@ final class RightOptions {
     /** A final star is dropped, because {@code limit set} writes a prefix with one. */
     static String prefix(String text) {
         return text.endsWith("*") ? text.substring(0, text.length() - 1) : text;
+    }
+
+    /** The reverse of {@link #shown}. As with the options, the right to write a prefix wins over that to read it. */
+    static Optional<List<Right>> parse(String text) {
+        if (text.equalsIgnoreCase("all")) {
+            return Optional.empty();
+        }
+        if (text.equalsIgnoreCase("none")) {
+            return Optional.of(List.of());
+        }
+        return Optional.of(Stream.of(text.split(",", -1))
+                .map(each -> right(each.strip()))
+                .sorted(Comparator.comparing(Right::writes))
+                .toList());
+    }
+
+    private static Right right(String text) {
+        Matcher parts = WRITTEN.matcher(text);
+        if (!parts.matches()) {
+            throw CommandFailed.usage(
+                    "'" + text.substring(0, Math.min(text.length(), 80)) + "' is not a right",
+                    "all, none, or read:GROUP:PREFIX and write:GROUP:PREFIX, joined by commas; PREFIX may be empty");
+        }
+        return new Right(parts.group(2), prefix(parts.group(3)), parts.group(1).equalsIgnoreCase("write"));
     }
 
     /** On one line. An empty {@code rights} is a key without restriction. */

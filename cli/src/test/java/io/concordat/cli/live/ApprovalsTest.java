@@ -10,8 +10,10 @@ import io.concordat.client.ApprovalsNeeded;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.node.PortAllocator;
+import io.concordat.remote.ClientLines;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +114,29 @@ class ApprovalsTest {
             assertThat(b.addGroup("more", List.of("counter")).settings().values())
                     .containsEntry("limits.state-bytes", "127MiB");
         }
+    }
+
+    @Test
+    @Order(3)
+    void oneRoundEnrolsAndRestrictsTheKeysOfATable() throws Exception {
+        String line = Ran.json("prepare", home.resolve("audit").toString(), "--client", "--name", "audit")
+                .exits(0)
+                .object()
+                .get("line")
+                .toString();
+        Files.writeString(home.resolve("audit.txt"), line);
+        Path table = Files.writeString(home.resolve("keys.txt"), "audit read:*: audit.txt\nshpo none\n");
+        assertThat(as("a", "client apply " + table).exits(2).err()).contains("keys.txt, row 2", "'shpo'");
+        assertThat(as("b", "change ls").exits(0).out()).isEmpty();
+
+        Files.writeString(table, "audit read:*: audit.txt\nshop write:main:lock/\n");
+        String digest = proposed("a", "client apply " + table);
+        assertThat(as("b", "change ls").exits(0).out())
+                .contains(digest, ClientLines.client(line).key().toHex())
+                .contains("'audit', may read everything in every group", "'shop', may write under 'lock/'");
+        Map<String, Object> done = as("b", "client apply " + table).exits(0).object();
+        assertThat(as("c", "client apply " + table).exits(0).object()).isEqualTo(done);
+        as("shop", "counter add x").exits(8);
     }
 
     @Test
