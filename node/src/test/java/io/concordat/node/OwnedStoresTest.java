@@ -10,6 +10,7 @@ import io.concordat.api.Node;
 import io.concordat.storage.internal.store.StoreDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The stores of {@link Concordat#onDisk}: where they are, and what their loss means. */
 @Tag("slow")
@@ -133,6 +136,50 @@ class OwnedStoresTest {
                     assertThat(Files.getAttribute(file, "unix:nlink")).isNotEqualTo(1);
                 });
             }
+            assertThat(add(cluster.start(1).group(GROUP))).isEqualTo(ENTRIES + 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "program", "type"})
+    void aFirstStartBesideUsedStoresIsRefusedUntilTheVolumeOfTheLogIsMounted(String owner) throws Exception {
+        Path data = Files.createDirectories(home.resolve("c/node-1/data"));
+        Path beneath = Files.createDirectory(home.resolve("beneath"));
+        Path volume = Files.createDirectory(home.resolve("volume"));
+        Files.createSymbolicLink(data.resolve("stores"), volume);
+        Files.createSymbolicLink(beneath.resolve("stores"), volume);
+        Map<String, String> settings = owner.equals("type") ? Map.of() : Map.of("groups", GROUP);
+        try (RocksDbStores stores = new RocksDbStores(home.resolve("elsewhere"));
+                PortCluster cluster = new PortCluster(home.resolve("c"), "raft", 1, settings)) {
+            Files.copy(data.resolve("IDENTITY"), beneath.resolve("IDENTITY"));
+            cluster.program = node -> switch (owner) {
+                case "node" -> node.host(GROUP, Concordat.onDisk(Numbers::new));
+                case "program" -> node.host(GROUP, stores.onDisk(GROUP, Numbers::new));
+                default ->
+                    node.hostType(
+                            "tenant", name -> stores.onDisk(name, Numbers::new).get());
+            };
+            cluster.startAll();
+            if (owner.equals("type")) {
+                cluster.admin.createGroups("tenant", List.of(GROUP));
+            }
+            fill(cluster);
+            cluster.stop(1);
+
+            Path unmounted = Files.move(data, home.resolve("unmounted"));
+            Files.move(beneath, data);
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThatThrownBy(() -> cluster.start(1)).hasMessageContainingAll("never run", "Mount the volume");
+            }
+            Files.move(data, beneath);
+            Files.move(unmounted, data);
+
+            // As after a crash. A seal would reveal the replaced file first.
+            Files.delete(data.resolve("SEAL"));
+            Files.copy(beneath.resolve("IDENTITY"), data.resolve("IDENTITY"), StandardCopyOption.REPLACE_EXISTING);
+            assertThatThrownBy(() -> cluster.start(1)).hasMessageContaining("move that file away");
+            Files.move(data.resolve("IDENTITY"), home.resolve("IDENTITY"));
+
             assertThat(add(cluster.start(1).group(GROUP))).isEqualTo(ENTRIES + 1);
         }
     }

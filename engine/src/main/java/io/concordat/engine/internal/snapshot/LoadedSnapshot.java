@@ -26,7 +26,6 @@ import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -76,7 +75,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
             return true;
         } catch (DamagedSnapshotException e) {
             SnapshotStart.LOG.error("a snapshot cannot be used: {}", e.getMessage());
-            store.condemn(manifest);
+            store.passOver(manifest);
             return false;
         }
     }
@@ -205,7 +204,6 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
             }
             boolean whole = log.boundary().index() == 0;
             String reason = "its manifest is missing or damaged";
-            List<Manifest> damaged = new ArrayList<>();
             LoadedSnapshot loaded = null;
             Entries held = entriesOf(log);
             try {
@@ -218,14 +216,8 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
                         } catch (DamagedSnapshotException e) {
                             reason = String.valueOf(e.getMessage());
                             LOG.error("a snapshot cannot be used: {}", reason);
-                            damaged.add(manifest);
+                            store.passOver(manifest);
                         }
-                    }
-                }
-                if (loaded != null || whole) {
-                    // Not before: a start that is refused leaves the damage as it is, for repair and for verify.
-                    for (Manifest manifest : damaged) {
-                        store.condemn(manifest);
                     }
                 }
             } catch (IOException e) {

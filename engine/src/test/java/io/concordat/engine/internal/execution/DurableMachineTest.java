@@ -171,6 +171,65 @@ class DurableMachineTest {
     }
 
     @Test
+    void anOlderLogKeepsTheCheckpointsOfTheRightOneUntilItHasCaughtUp() throws IOException {
+        run(client.commands(1, "a"));
+        snapshot();
+        run(client.commands(2, "b"));
+        run(client.commands(3, "c"));
+        snapshot();
+        for (String file : folder.list()) {
+            folder.delete(file);
+        }
+        last = LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS);
+        begin();
+
+        snapshots.sweep();
+        run(client.commands(1, "x"));
+        snapshot();
+        run(client.commands(2, "y"));
+        snapshot();
+        snapshots.prune(1, Set.of());
+        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "a", "xy", "abc");
+
+        run(client.commands(3, "z"));
+        snapshot();
+        snapshots.prune(1, Set.of());
+        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "xyz");
+    }
+
+    @Test
+    void theCheckpointOfAnInterruptedSnapshotGoesWithTheNextSnapshot() throws IOException {
+        Manifest manifest = snapshot();
+        run(client.commands(1, "a"));
+        group.freezeDurably();
+
+        restart(manifest);
+        group.apply(last);
+        run(client.commands(2, "b"));
+        snapshot();
+        snapshots.prune(1, Set.of());
+
+        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "ab");
+    }
+
+    @Test
+    void aSnapshotWhoseVolumeIsMissingKeepsItsFilesUntilTheStartSucceeds() throws IOException {
+        run(client.commands(1, "a"));
+        Manifest manifest = snapshot();
+        List<String> files = List.copyOf(folder.list());
+        store.saved.values().remove(Bytes.utf8("a"));
+
+        process(1);
+        assertThat(LoadedSnapshot.keepIfIntact(snapshots, manifest)).isFalse();
+        snapshots.sweep();
+        assertThat(snapshots.manifests()).isEmpty();
+        assertThat(folder.list()).containsExactlyElementsOf(files);
+
+        snapshots.condemnPassedOver();
+        assertThat(SnapshotStore.open(folder).manifests()).isEmpty();
+    }
+
+    @Test
     void aDeletedStoreIsNamed() throws IOException {
         Manifest manifest = snapshot();
         store.saved.clear();

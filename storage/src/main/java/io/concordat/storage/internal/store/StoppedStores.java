@@ -57,7 +57,8 @@ public final class StoppedStores {
         return checkpoints.get(checkpoint);
     }
 
-    private Map<String, Path> listAll() throws IOException {
+    /** The folders of all checkpoints, by name. */
+    public Map<String, Path> listAll() throws IOException {
         Map<String, Path> all = new HashMap<>();
         for (Path place : places) {
             for (Path store : isStore(place) ? List.of(place) : in(place)) {
