@@ -4,7 +4,7 @@ import io.concordat.bytes.Bytes;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The answer to {@link NodeOperations#PURGE}. It is sent as its name. */
+/** The answer to {@link NodeOperations#PURGE} or its check. It is sent as its name. */
 public enum PurgeState {
     /** The member has not executed the index yet. */
     BEHIND,
@@ -12,7 +12,11 @@ public enum PurgeState {
     /** Also if the group has no store. */
     DONE,
     /** The store is the program's own, which the node cannot purge. */
-    UNSUPPORTED;
+    UNSUPPORTED,
+    /** Only for a check: a snapshot from before the purge has not been removed yet. */
+    OLD_SNAPSHOT,
+    /** Only for a check: the store keeps a checkpoint from before the purge, which no snapshot replaces. */
+    KEPT_CHECKPOINT;
 
     public Bytes encode() {
         return Bytes.utf8(name());

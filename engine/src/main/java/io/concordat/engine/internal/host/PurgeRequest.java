@@ -5,17 +5,23 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.PurgeState;
 import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.replica.Replica;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.engine.internal.snapshot.StoreCheckpoints;
+import io.concordat.engine.internal.store.StorePurge;
 import io.concordat.engine.internal.store.StoreState;
+import java.io.IOException;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** A {@link io.concordat.change.internal.NodeOperations#PURGE}. */
+/** A {@link io.concordat.change.internal.NodeOperations#PURGE}, or its check. Blocks on the disk. */
 record PurgeRequest(int group, long index) {
     static PurgeRequest decode(ByteReader in) throws MalformedException {
         return new PurgeRequest(in.u32(), in.u64());
     }
 
     /** Begins the purge if it is needed. Throws the failure of one that has ended. */
-    PurgeState advance(HostedGroups groups) {
+    PurgeState advance(HostedGroups groups, boolean check) throws IOException {
         GroupHost host = groups.get(group);
         Replica replica = host == null ? null : host.current.get();
         if (host == null || replica == null) {
@@ -31,6 +37,23 @@ record PurgeRequest(int group, long index) {
             return checkpoints.inUse() ? PurgeState.UNSUPPORTED : PurgeState.DONE;
         }
         long reserve = groups.node().setup().disk().reserveBytes();
-        return store.purges().reach(index, applied, reserve) ? PurgeState.DONE : PurgeState.RUNNING;
+        StorePurge purge = store.purges();
+        if (!purge.reach(index, applied, reserve)) {
+            return PurgeState.RUNNING;
+        }
+        // Read before the checkpoints, so that one that is removed with its snapshot meanwhile is not taken for kept.
+        Set<String> ofSnapshots = checkpointsOf(host.parts.snapshots.store);
+        Set<String> unpurged = purge.unpurged(checkpoints.withData());
+        if (!check || unpurged.isEmpty()) {
+            return PurgeState.DONE;
+        }
+        return ofSnapshots.containsAll(unpurged) ? PurgeState.OLD_SNAPSHOT : PurgeState.KEPT_CHECKPOINT;
+    }
+
+    private static Set<String> checkpointsOf(SnapshotStore snapshots) {
+        return Stream.concat(snapshots.manifests().stream(), Stream.ofNullable(snapshots.saved()))
+                .flatMap(each -> Stream.ofNullable(each.store())
+                        .map(state -> snapshots.checkpoints().name(each.index(), state)))
+                .collect(Collectors.toSet());
     }
 }

@@ -1,8 +1,11 @@
 package io.concordat.engine.internal.store;
 
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The purges of one database that administrators ask for. A purge may take hours, so they repeat their request until it
@@ -14,6 +17,9 @@ public final class StorePurge {
 
     /** What the member had executed when the last purge began. */
     private long covered = -1;
+
+    /** The checkpoints that existed when the last purge was first seen to have ended; null until then. */
+    private @Nullable Set<String> older;
 
     /** {@code start}: as {@link StoreDatabase#startPurge}. */
     StorePurge(LongFunction<CompletableFuture<?>> start) {
@@ -30,6 +36,9 @@ public final class StorePurge {
         if (last.isDone() && covered < index) {
             last = start.apply(reserve);
             covered = applied;
+            older = null;
+            // Even if it has ended already. This answer tells the administrator that newer snapshots are needed.
+            return false;
         }
         if (!last.isDone() || covered < index) {
             return false;
@@ -41,5 +50,19 @@ public final class StorePurge {
             covered = -1;
             throw e;
         }
+    }
+
+    /**
+     * Those of the present {@code checkpoints} that may have tables from before the purge. They hold deleted values, and
+     * a start from one of them undoes the purge. Call it whenever {@link #reach} has returned true.
+     */
+    public synchronized Set<String> unpurged(Set<String> checkpoints) {
+        Set<String> found = new TreeSet<>(checkpoints);
+        if (older != null) {
+            found.retainAll(older);
+        } else if (last.isDone()) {
+            older = Set.copyOf(checkpoints);
+        }
+        return found;
     }
 }

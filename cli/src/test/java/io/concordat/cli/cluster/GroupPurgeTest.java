@@ -1,0 +1,174 @@
+package io.concordat.cli.cluster;
+
+import static io.concordat.cli.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.Concordat;
+import io.concordat.api.Node;
+import io.concordat.cli.NoteBook;
+import io.concordat.cli.Ran;
+import io.concordat.error.StartRefused;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.node.ClusterInit;
+import io.concordat.node.PortAllocator;
+import io.concordat.remote.ClusterConnection;
+import io.concordat.storage.DurableFiles;
+import io.concordat.storage.Volume;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A purge ends with the value erased, or with a warning. */
+@Tag("slow")
+class GroupPurgeTest {
+    private static final String SECRET = "Zq8xW3vK7pL2mN9r";
+
+    @TempDir
+    Path home;
+
+    private Node node;
+    private int moment;
+
+    @BeforeEach
+    void deleteAValueThatACheckpointHolds() throws Exception {
+        new ClusterInit(
+                        home,
+                        "raft",
+                        1,
+                        List.of("127.0.0.1"),
+                        PortAllocator.freeRun(10),
+                        Map.of("groups", "notes"),
+                        false)
+                .write();
+        start();
+        NoteBook.write(node, "fill=2000");
+        NoteBook.write(node, "n1000=" + SECRET);
+        snapshot();
+        NoteBook.write(node, "n1000=");
+        assertThat(storeMayHaveTheSecret()).isTrue();
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    @Test
+    void restartsBeforeAndBetweenTheSnapshotsAreRepaired() {
+        assertThat(purge(at -> at == 0 || at == 3)).isEmpty();
+
+        restart();
+        eventually("the value is erased", () -> !storeMayHaveTheSecret());
+    }
+
+    @Test
+    void aMemberThatRestartsInEveryRoundIsReported() {
+        assertThat(purge(at -> at % 2 == 0)).singleElement().asString().contains("node 1 was not purged", "restarted");
+
+        assertThat(operator("snapshot save --purge").err()).isEmpty();
+        eventually("the value is erased", () -> !storeMayHaveTheSecret());
+    }
+
+    @Test
+    void aCheckpointBeyondTheLogIsReportedUntilItIsDeleted() throws IOException {
+        node.close();
+        Path newest = Volume.list(home.resolve("node-1/data/stores/notes/checkpoints"))
+                .get(1);
+        Path kept = Files.createDirectory(
+                newest.resolveSibling(newest.getFileName().toString().replace("-0000000000", "-0000000001")));
+        for (Path file : Volume.list(newest)) {
+            Files.copy(file, kept.resolve(file.getFileName()));
+        }
+        start();
+
+        assertThat(operator("snapshot save --purge").err()).contains("node 1 keeps an older checkpoint", "beyond");
+        assertThat(storeMayHaveTheSecret()).isTrue();
+
+        node.close();
+        DurableFiles.deleteTree(kept);
+        start();
+        assertThat(operator("snapshot save --purge").err()).isEmpty();
+        eventually("the value is erased", () -> !storeMayHaveTheSecret());
+    }
+
+    /** Returns the warnings. Each round has two moments, one before each snapshot. */
+    private List<String> purge(IntPredicate restartsAt) {
+        List<String> warnings = new ArrayList<>();
+        long index = (Long) operator("status").object().get("appliedIndex");
+        try (ClusterConnection admin = ClusterConnection.open(
+                home,
+                ClusterFile.read(home.resolve(ClusterFile.NAME)),
+                ClientFile.read(home.resolve(ClientFile.ADMIN)),
+                "notes")) {
+            new GroupPurge(admin.client(), index, Duration.ofMinutes(1), this, warnings::add).run(() -> {
+                for (int step = 0; step < 2; step++) {
+                    if (restartsAt.test(moment++)) {
+                        restart();
+                        eventually("the client is back", () -> ClusterStatus.withoutHashes(
+                                        admin.client(), List.of(1), Duration.ofMinutes(1))
+                                .reachableNodes()
+                                .findAny()
+                                .isPresent());
+                    }
+                    snapshot();
+                }
+                return moment;
+            });
+        }
+        return warnings;
+    }
+
+    private void snapshot() {
+        NoteBook.write(node, "other=kept");
+        operator("snapshot save --all");
+    }
+
+    private void restart() {
+        node.close();
+        start();
+    }
+
+    private void start() {
+        try {
+            node = Concordat.node(home.resolve("node-1"))
+                    .set("client.timeout", "60s")
+                    .host("notes", Concordat.onDisk(NoteBook::new))
+                    .start();
+        } catch (StartRefused e) {
+            throw new AssertionError(e);
+        }
+        eventually("it is ready", node::ready);
+    }
+
+    private Ran operator(String command) {
+        List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
+        words.addAll(List.of("--group", "notes", "--timeout", "60s", "--cluster", home.toString()));
+        return Ran.json(words.toArray(String[]::new)).exits(0);
+    }
+
+    private boolean storeMayHaveTheSecret() {
+        try {
+            for (Path file : Volume.walk(home.resolve("node-1/data/stores"))) {
+                if (Files.isRegularFile(file)
+                        && Files.readString(file, StandardCharsets.ISO_8859_1).contains(SECRET)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException deletedMeanwhile) {
+            return true;
+        }
+    }
+}
