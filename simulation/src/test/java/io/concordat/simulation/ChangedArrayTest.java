@@ -13,6 +13,7 @@ import io.concordat.config.Settings;
 import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.CrowdedCluster.Member;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,17 @@ class ChangedArrayTest {
     private static final Codec.Pair<String, String> CODEC = new Codec.Pair<>(Codec.UTF8, Codec.UTF8);
 
     private boolean corrected;
+    private boolean grows;
     private int sold;
+
+    private CrowdedCluster halls(String protocol, Map<String, String> settings) {
+        return new CrowdedCluster(protocol, 1, settings, new CrowdedCluster.Hosting() {
+            @Override
+            public StateMachine machine(int node, int group, StateMachine usual) {
+                return new Hall();
+            }
+        });
+    }
 
     private void sell(CrowdedCluster cluster, int seats) {
         cluster.millisUntilReady();
@@ -48,12 +59,7 @@ class ChangedArrayTest {
                 "16",
                 "replay.accept",
                 "all");
-        CrowdedCluster cluster = new CrowdedCluster(protocol, 1, settings, new CrowdedCluster.Hosting() {
-            @Override
-            public StateMachine machine(int node, int group, StateMachine usual) {
-                return new Hall();
-            }
-        });
+        CrowdedCluster cluster = halls(protocol, settings);
         sell(cluster, 20);
         assertThat(cluster.members).allMatch(each -> each.host.metrics(0).getStateDamaged() && each.notReady() == 0);
         long executed = cluster.member(1).host.metrics(0).getAppliedIndex();
@@ -65,6 +71,26 @@ class ChangedArrayTest {
         assertThat(cluster.members)
                 .map(each -> each.host.metrics(0))
                 .allMatch(status -> !status.getStateDamaged() && status.getSnapshotIndex() > executed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aMachineThatReplacesWhatItHasChangedTakesSnapshotsAndRestartsFromThem(String protocol) {
+        grows = true;
+        CrowdedCluster cluster =
+                halls(protocol, Map.of("snapshot.every-commands", "4", "pbft.checkpoint-interval", "16"));
+        for (int i = 0; i < 20; i++) {
+            sell(cluster, 1);
+        }
+
+        cluster.member(1).crash();
+        cluster.member(1).start();
+        sell(cluster, 1);
+
+        assertThat(cluster.members)
+                .map(each -> each.host.metrics(0))
+                .allMatch(status ->
+                        !status.getStateDamaged() && status.getSnapshotIndex() > 0 && status.getDifferedAt() == 0);
     }
 
     @Test
@@ -102,6 +128,9 @@ class ChangedArrayTest {
         @Override
         protected String execute(String command, Command context) {
             seats[0]++;
+            if (grows) {
+                seats = Arrays.copyOf(seats, seats.length + 1);
+            }
             state.put(KEY, Bytes.wrap(corrected ? seats.clone() : seats));
             return "sold " + seats[0];
         }

@@ -69,6 +69,7 @@ public final class ReplaySettings {
                 + " nothing, and deploy the change as a new version(). Accepting the new results instead cannot be"
                 + " undone: first stop each member and copy its directory, then start with " + ACCEPT + " = \"" + group
                 + "@" + index
-                + "\" (docs/use/machine-failures.md)";
+                + "\" (docs/use/machine-failures.md). If only Concordat was upgraded, and the machine reuses an array"
+                + " after Bytes.wrap, follow \"A damaged state\" on that page";
     }
 }

@@ -37,6 +37,43 @@ class WrittenDataTest {
         assertThat(store.manifests()).containsExactly(intact);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    void anArrayThatIsReusedAsItsEntryLeavesDoesNoHarm(boolean tree, boolean removed) throws IOException {
+        SnapshotStore store = SnapshotStore.open(new InMemoryFolder());
+        MerkleState state = tree ? States.of(1, 50, 600) : States.inBuckets(1, 50, 600);
+        Bytes key = Bytes.utf8("hall");
+        byte[] buffer = new byte[512];
+        state.put(key, Bytes.wrap(buffer));
+        States.write(store, 1, state);
+
+        buffer[7] = 1;
+        if (removed) {
+            state.remove(key);
+        } else {
+            state.put(key, Bytes.wrap(buffer, 0, 400));
+        }
+
+        MerkleState loaded =
+                LoadedSnapshot.load(store, States.write(store, 2, state)).state();
+        assertThat(loaded.get(key)).isEqualTo(state.get(key));
+        assertThat(loaded.fingerprint()).as("what a restarted member reports").isEqualTo(state.fingerprint());
+    }
+
+    /** Old logs may rely on it, and no check of a replay would notice a copy. */
+    @Test
+    void anUpdateOfAStoredArrayStaysVisibleAndChangesNoFingerprint() {
+        MerkleState state = States.of(1, 50, 600);
+        byte[] seats = new byte[400];
+        state.put(Bytes.utf8("hall"), Bytes.wrap(seats));
+        int fingerprint = state.fingerprint();
+
+        seats[7] = 1;
+
+        assertThat(state.get(Bytes.utf8("hall")).u64(0)).isEqualTo(1);
+        assertThat(state.fingerprint()).isEqualTo(fingerprint);
+    }
+
     @Test
     void aPatchPassesOnlyIfItGivesItsChunk() {
         Bytes base = Bytes.utf8("seat ".repeat(100));
