@@ -2,6 +2,11 @@ package io.concordat.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.concordat.node.Founding;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** No node is started. */
 class FoundCommandTest {
@@ -44,6 +50,26 @@ class FoundCommandTest {
                         ? home.resolve(word).toString()
                         : word)
                 .toArray(String[]::new));
+    }
+
+    @Test
+    void theLibraryLogsTheMissingDefencesUntilItsDirectoryIsFounded() {
+        Logger logger = (Logger) LoggerFactory.getLogger(Founding.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(log);
+        try {
+            run("found b" + TERMS).exits(0);
+            run("found b" + TERMS).exits(0);
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
+        assertThat(log.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .hasSize(4)
+                .anyMatch(line -> line.contains("block an upgrade"));
     }
 
     @Test
