@@ -32,6 +32,7 @@ import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.Messages;
 import io.concordat.client.internal.link.RequestFailures;
 import io.concordat.client.internal.survey.Poll;
+import io.concordat.client.internal.survey.RepeatedQuestion;
 import io.concordat.client.internal.survey.Survey;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.Logs;
@@ -51,6 +52,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -132,7 +134,7 @@ public final class ClusterChanges {
      * not fail for members that do not answer.
      */
     public CompletableFuture<Long> refresh(Duration timeout) {
-        return within(timeout, () -> refreshed(context.deadline(timeout)));
+        return within(timeout, this::refreshed);
     }
 
     private CompletableFuture<Long> refreshed(long deadline) {
@@ -163,25 +165,20 @@ public final class ClusterChanges {
     @Deprecated
     @SuppressWarnings("exports") // for the other modules of Concordat
     public CompletableFuture<NodeReport> report(int node, Duration timeout) {
-        return within(timeout, () -> Survey.report(client, node));
+        return askingOne(timeout, () -> Survey.report(client, node));
     }
 
     /** The newest configuration that a member can prove. In epoch 0 it is what the files of the nodes say. */
     public CompletableFuture<Configuration> configuration(Duration timeout) {
-        return within(
-                timeout, () -> answered(GRACE_NANOS, context.deadline(timeout)).thenApply(Survey::configuration));
+        return within(timeout, deadline -> answered(GRACE_NANOS, deadline).thenApply(Survey::configuration));
     }
 
     /** Voters and learners, also those that do not answer. Fails only if none does. */
     public CompletableFuture<List<MemberProgress>> members(Duration timeout) {
-        return within(timeout, () -> answered(patience(timeout), context.deadline(timeout), node -> true)
+        long grace = Math.min(context.setup.timeouts().attempt(), Durations.nanos(timeout)) / 2;
+        return within(timeout, deadline -> answered(grace, deadline, node -> true)
                 .thenApply(survey ->
                         survey.roster().members().stream().map(survey::progress).toList()));
-    }
-
-    /** How long to wait for further reports after those of a quorum, where each member counts. */
-    private long patience(Duration timeout) {
-        return Math.min(context.setup.timeouts().attempt(), Durations.nanos(timeout)) / 2;
     }
 
     private CompletableFuture<Survey> answered(long graceNanos, long deadline) {
@@ -212,7 +209,7 @@ public final class ClusterChanges {
     private boolean mayBeSlow(long began, long deadline) {
         long attempt = context.setup.timeouts().attempt();
         return (context.now() - began >= attempt || context.errors.someDialHangs())
-                && deadline - context.now() > attempt;
+                && deadline - context.now() > context.patience.attempt();
     }
 
     /**
@@ -275,11 +272,12 @@ public final class ClusterChanges {
     public CompletableFuture<Configuration> approve(Hash digest, Duration timeout) {
         long deadline = context.deadline(timeout);
         CompletableFuture<Optional<Configuration>> fetched = aboutApprovals(members -> members.fetch(digest), timeout);
-        return Futures.cancelling(
+        CompletableFuture<Configuration> approved = Futures.cancelling(
                 fetched,
                 fetched.thenCompose(next -> run(
                         Duration.ofNanos(Math.max(1, deadline - context.now())),
                         new ApprovedEdit(digest, next.orElse(null)))));
+        return patiently(timeout, approved);
     }
 
     /**
@@ -296,7 +294,7 @@ public final class ClusterChanges {
 
     private <T> CompletableFuture<T> aboutApprovals(
             Function<ApprovalRequests, CompletableFuture<T>> question, Duration timeout) {
-        return within(timeout, () -> answered(GRACE_NANOS, context.deadline(timeout))
+        return within(timeout, deadline -> answered(GRACE_NANOS, deadline)
                 .thenCompose(survey -> question.apply(new ApprovalRequests(client, survey.configuration()))));
     }
 
@@ -380,7 +378,7 @@ public final class ClusterChanges {
     /** The node draws a new key and changes to it. The private key does not leave the node. */
     public CompletableFuture<Configuration> rotateKey(int node, Duration timeout) {
         long deadline = context.deadline(timeout);
-        CompletableFuture<Bytes> drawn = within(timeout, () -> answered(GRACE_NANOS, context.deadline(timeout))
+        CompletableFuture<Bytes> drawn = askingOne(timeout, () -> answered(GRACE_NANOS, deadline)
                 .thenCompose(survey -> {
                     member(survey.configuration(), node);
                     // The node may be slower than the quorum, or of a release that closes the connection.
@@ -567,13 +565,14 @@ public final class ClusterChanges {
      * if one runs a release that cannot change.
      */
     public CompletableFuture<UpgradePlan> planUpgrade(Duration timeout) {
-        return within(timeout, () -> answered(patience(timeout), context.deadline(timeout))
+        // One survey must end before the timeout, so that the failure can name the silent voters.
+        return within(timeout, deadline -> answered(Durations.nanos(timeout) / 2, deadline)
                 .thenApply(CommonVersions::plan));
     }
 
     /** The release of {@code node}, and the code that it runs and could run. Any client may call it. */
     public CompletableFuture<NodeVersions> versions(int node, Duration timeout) {
-        return within(timeout, () -> client.follower().refresh(node).thenCompose(status -> {
+        return askingOne(timeout, () -> client.follower().refresh(node).thenCompose(status -> {
             String release = Release.of(RequestFailures.shortened(status.getRelease()), status.getChanges());
             return status.getChanges()
                     ? Survey.report(client, node).thenApply(report -> NodeVersions.of(release, report))
@@ -583,23 +582,35 @@ public final class ClusterChanges {
 
     /** Names each revision or version that {@link #upgrade} cannot activate, and the answering voters that lack it. */
     public CompletableFuture<List<String>> heldBack(Duration timeout) {
-        return within(timeout, () -> answered(GRACE_NANOS, context.deadline(timeout))
+        return within(timeout, deadline -> answered(GRACE_NANOS, deadline)
                 .thenApply(survey -> new CommonVersions(survey).heldBack(survey.configuration())));
     }
 
     private CompletableFuture<Configuration> run(Duration timeout, RunningChange.Edit edit) {
         ChangeDeadline deadline =
                 new ChangeDeadline(context.now(), context.deadline(timeout), Durations.nanos(forOpen));
-        return onLoop(ErrorCode.TIMEOUT, result -> new RunningChange(client, edit, deadline, progress, result).start());
+        return patiently(
+                timeout, onLoop(ErrorCode.TIMEOUT, result -> new RunningChange(client, edit, deadline, progress, result)
+                        .start()));
     }
 
-    private <T> CompletableFuture<T> within(Duration timeout, Supplier<CompletableFuture<T>> question) {
-        return onLoop(ErrorCode.NO_QUORUM, result -> {
-            Runnable late = () -> result.completeExceptionally(new ClientException(
-                    ErrorCode.NO_QUORUM, context.errors.explain("too few members answered in time")));
-            Futures.whenDone(result, context.loop.schedule(Durations.nanos(timeout), late)::cancel);
-            pass(question.get(), result, Runnable::run);
-        });
+    private <T> CompletableFuture<T> within(Duration timeout, LongFunction<CompletableFuture<T>> byDeadline) {
+        long deadline = context.deadline(timeout);
+        return asking(timeout, RepeatedQuestion.TO_ALL, () -> byDeadline.apply(deadline));
+    }
+
+    private <T> CompletableFuture<T> askingOne(Duration timeout, Supplier<CompletableFuture<T>> question) {
+        return asking(timeout, RepeatedQuestion.TO_ONE, question);
+    }
+
+    private <T> CompletableFuture<T> asking(
+            Duration timeout, Set<ErrorCode> unanswered, Supplier<CompletableFuture<T>> question) {
+        RepeatedQuestion<T> repeated = new RepeatedQuestion<>(context, Durations.nanos(timeout), unanswered, question);
+        return patiently(timeout, onLoop(ErrorCode.NO_QUORUM, repeated::start));
+    }
+
+    private <T> CompletableFuture<T> patiently(Duration timeout, CompletableFuture<T> call) {
+        return context.patience.during(Durations.nanos(timeout), call);
     }
 
     /** Runs {@code work} on the loop, and hands its result to the callbacks executor. */

@@ -39,6 +39,9 @@ final class FakeNodes implements ClientDialer {
     boolean opens = true;
     long handshakeNanos = LATENCY;
 
+    /** How much later a node answers, and accepts or refuses a connection. */
+    final Map<Integer, Long> delayNanos = new TreeMap<>();
+
     /** A frame that {@code wire}'s node has received and not answered. */
     record Arrived(Wire wire, Frame frame) {
         Bundle bundle() {
@@ -93,7 +96,7 @@ final class FakeNodes implements ClientDialer {
         }
 
         void say(Frame frame) {
-            runtime.later(LATENCY, () -> {
+            runtime.later(LATENCY + delayNanos.getOrDefault(node, 0L), () -> {
                 if (!closed) {
                     listener.received(frame);
                 }
@@ -172,7 +175,7 @@ final class FakeNodes implements ClientDialer {
     @Override
     public void dial(int node, Listener listener) {
         dialled.add(node);
-        runtime.later(handshakeNanos, () -> {
+        runtime.later(handshakeNanos + delayNanos.getOrDefault(node, 0L), () -> {
             if (down.contains(node)) {
                 listener.closed("CONNECTION_LOST", "no such node");
             } else if (!rejection.isEmpty()) {

@@ -132,7 +132,19 @@ public record ApprovalRequests(ClientCore client, Configuration present) {
                         node -> ask(node, NodeOperations.APPROVED, digest.bytes(), proved),
                         answers -> !answers.isEmpty(),
                         READING_GRACE_NANOS)
-                .thenApply(poll -> poll.answers.values().stream().findFirst());
+                .thenApply(this::fetched);
+    }
+
+    /** Silent voters may hold the change, so only a quorum can show that none is waiting. */
+    private Optional<Configuration> fetched(Poll<Configuration> poll) {
+        SortedMap<Integer, ClientException> denials = new TreeMap<>(poll.failures);
+        denials.values().removeIf(why -> why.code() == ErrorCode.TIMEOUT || why.code() == ErrorCode.CONNECTION_LOST);
+        if (poll.answers.isEmpty() && !isQuorum(denials)) {
+            throw new ClientException(
+                    ErrorCode.NO_QUORUM,
+                    "too few voters have answered" + Survey.listed(poll.failures, client.history()));
+        }
+        return poll.answers.values().stream().findFirst();
     }
 
     /** Slower members are awaited until the reports are {@code conclusive}. */

@@ -26,7 +26,8 @@ public final class NodeConnections {
         NodeConnection dialled = new NodeConnection(node, context, events);
         connections.put(node, dialled);
         context.setup.dialer().dial(node, dialled);
-        context.loop.schedule(context.setup.timeouts().attempt() * (context.errors.startsSlowly() ? 3 : 1), () -> {
+        long usual = context.setup.timeouts().attempt() * (context.errors.startsSlowly() ? 3 : 1);
+        context.loop.schedule(Math.max(usual, context.patience.attempt()), () -> {
             if (!dialled.open()) {
                 if (dialled.equals(connections.get(node))) {
                     context.errors.dialTimedOut();
@@ -58,5 +59,11 @@ public final class NodeConnections {
 
     public void remove(NodeConnection connection) {
         connections.remove(connection.node(), connection);
+        // The transport has a limit of its own, which may end a long attempt first.
+        if (!connection.wasOpened()
+                && context.now() - connection.dialledAt
+                        > context.setup.timeouts().attempt()) {
+            context.errors.dialTimedOut();
+        }
     }
 }
