@@ -99,7 +99,7 @@ class Orders extends TypedStateMachine<Orders.Request, Orders.Reply> {
         return DONE;
     }
 
-    private Reply place(int size, Command context) {
+    Reply place(int size, Command context) {
         long count = counts.getOrDefault("", 0L) + 1;
         counts.put("", count);
         if (size != 0) {
@@ -111,6 +111,10 @@ class Orders extends TypedStateMachine<Orders.Request, Orders.Reply> {
     @Override
     protected Reply answer(Request request, Query context) {
         return new Reply(0, unsent());
+    }
+
+    StateRequests<Request, Reply> ids() {
+        return requests;
     }
 
     SortedMap<Long, String> unsent() {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RequestIdsTest {
@@ -53,6 +54,44 @@ class RequestIdsTest {
         calls.caller = "shop";
         assertThat(calls.submit(ORDER)).isEqualTo(first);
         assertThat(calls.state.root()).isEqualTo(before);
+    }
+
+    @Test
+    void eachPartyHasItsOwnIdsWhichAllItsKeysCanRepeat() throws Exception {
+        calls.activate(new PartyOrders());
+        assertThat(countFor("member-a", ORDER)).isEqualTo(1);
+        assertThat(countFor("member-b", ORDER)).isEqualTo(2);
+        assertThat(countFor(null, ORDER)).isEqualTo(3);
+        assertThat(countFor("a.shop", ORDER)).isEqualTo(1);
+        assertThat(calls.submit(new Place("a", 1))).isEqualTo(Orders.REUSED);
+        assertThat(countFor("b/c", new Place("x", 0))).isEqualTo(4);
+        assertThat(countFor("c", new Place("x/b", 0))).isEqualTo(5);
+        calls.now += DAY;
+        assertThat(countFor("a.shop", ORDER)).isEqualTo(6);
+    }
+
+    @Test
+    void aRepeatAcrossTheSwitchToPartiesIsNotExecutedAgain() throws Exception {
+        Place ofMember = new Place("m", 0);
+        Orders.Several ofOnceFor = new Orders.Several(List.of("s"));
+        countFor("a.shop", ORDER);
+        countFor("member-a", ofMember);
+        calls.submit(ofOnceFor);
+        Hash before = calls.state.root();
+
+        calls.activate(new PartyOrders());
+
+        assertThat(countFor("a.shop", ORDER)).isEqualTo(1);
+        assertThat(countFor("member-a", ofMember)).isEqualTo(2);
+        assertThat(countFor("all.shop", ofOnceFor)).isEqualTo(3);
+        assertThat(calls.state.root()).isEqualTo(before);
+        assertThat(countFor("b.shop", ORDER)).isEqualTo(4);
+        assertThat(countFor("a.shop", ORDER)).isEqualTo(1);
+    }
+
+    private long countFor(@Nullable String caller, Orders.Request request) throws Exception {
+        calls.caller = caller;
+        return calls.submit(request).count();
     }
 
     @Test

@@ -48,7 +48,7 @@ class StoredPartsTest {
         return Stream.concat(Stream.of(states.toHex()), entries(calls).stream()).toList();
     }
 
-    private static List<String> entries(DirectCalls calls) {
+    static List<String> entries(DirectCalls calls) {
         List<String> lines = new ArrayList<>();
         calls.state.scan(KeyRange.all(), (key, value) -> lines.add(key.toHex() + " " + value.toHex()));
         return lines;

@@ -10,13 +10,18 @@ import java.util.concurrent.ExecutionException;
 /** Hands messages to a relay's receiver in batches, and acknowledges those it took. Confined to the relay's thread. */
 final class RelayBatches<M> {
     private final int most;
-    private final OutboxRelay.BatchReceiver<M> receiver;
+    private final Target<M> receiver;
     private final RelayAcknowledgements acknowledgements;
     private final List<Message<M>> batch = new ArrayList<>();
 
+    /** The program's receiver. Naming its public type here would put all files of the relays into one cycle. */
+    interface Target<M> {
+        void send(SortedMap<Long, M> messages) throws Exception;
+    }
+
     private record Message<M>(long number, M value, int bytes) {}
 
-    RelayBatches(int most, OutboxRelay.BatchReceiver<M> receiver, RelayAcknowledgements acknowledgements) {
+    RelayBatches(int most, Target<M> receiver, RelayAcknowledgements acknowledgements) {
         this.most = most;
         this.receiver = receiver;
         this.acknowledgements = acknowledgements;

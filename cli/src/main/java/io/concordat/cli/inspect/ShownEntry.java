@@ -5,6 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.etcd.internal.state.StoredEvent;
 import io.concordat.node.Json;
+import io.concordat.runtime.internal.PartyMessageKey;
 import io.concordat.services.Services;
 import io.concordat.services.internal.legacy.FirstRevisionLockRecords;
 import io.concordat.services.limiter.RateLimit;
@@ -91,7 +92,13 @@ record ShownEntry(String map, Bytes key, Bytes value, Layout layout) {
         if (ofPart) {
             return switch (key.get(1)) {
                 case 'm' -> new ShownEntry(scope + name + "/outbox", rest, value, PLAIN);
-                case 'r', 'q', 'n' -> new ShownEntry(scope + name + "/internal", rest, value, OPAQUE);
+                case 'p' ->
+                    new ShownEntry(
+                            scope + name + "/outbox",
+                            rest,
+                            value,
+                            (place, message) -> pair(PartyMessageKey.CODEC.decode(place), ShownBytes.value(message)));
+                case 'r', 'q', 'n', 'c', 'h' -> new ShownEntry(scope + name + "/internal", rest, value, OPAQUE);
                 default -> new ShownEntry(scope + NO_MAP, key, value, PLAIN);
             };
         }

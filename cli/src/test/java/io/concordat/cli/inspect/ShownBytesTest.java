@@ -113,4 +113,18 @@ class ShownBytesTest {
                         .map())
                 .containsOnly("ids", "ids/internal", "out/outbox", "out/internal");
     }
+
+    @Test
+    void aMessageOfAPartyIsListedWithItsPartyAndNumber() throws IOException {
+        List<ShownEntry> entries =
+                Files.readAllLines(Path.of("../examples/src/test/resources/parties-0.13.txt")).stream()
+                        .map(line -> line.split("=", 2))
+                        .map(entry -> ShownEntry.of(
+                                new ShownMessages(List.of()), Bytes.fromHex(entry[0]), Bytes.fromHex(entry[1])))
+                        .toList();
+        assertThat(entries).map(ShownEntry::map).containsOnly("ids", "ids/internal", "out/outbox", "out/internal");
+        assertThat(entries)
+                .map(entry -> entry.fields().toString())
+                .anyMatch(shown -> shown.contains("party=a, number=2"));
+    }
 }
