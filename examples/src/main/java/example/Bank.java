@@ -19,7 +19,11 @@ import java.util.regex.Pattern;
 
 /**
  * A ledger that several organisations share. An account belongs to the client of its name, who may overdraw it by 100.
- * Commands and replies are text, so that an auditor can read them in a receipt. See docs/operate/founding.md.
+ * Commands and replies are text, so that an auditor can read them in a receipt.
+ *
+ * <p>It needs a PBFT cluster with the group {@code ledger} and named clients. Run {@code examples/run Bank start DIR}
+ * for each member, and {@code examples/run Bank send DIR 'shop-a pays shop-b 30'} with a client's directory. {@link
+ * Registry} is the complete example for independent parties.
  */
 public final class Bank implements StateMachine {
     private static final String GROUP = "ledger";

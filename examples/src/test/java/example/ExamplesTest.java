@@ -6,6 +6,7 @@ import io.concordat.api.Command;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
+import io.concordat.node.TestCluster;
 import io.concordat.raft.RaftFactory;
 import io.concordat.services.ServiceCatalog.LimiterProvider;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -127,6 +129,17 @@ class ExamplesTest {
                     }
                     return result;
                 });
+    }
+
+    @Test
+    void onlyItsOwnerSpendsFromAnAccountOfTheBank() {
+        try (TestCluster cluster = TestCluster.raft(1).host("ledger", Bank::new).start()) {
+            var ann = cluster.group("ledger", "ann").within(Duration.ofMinutes(1));
+            assertThat(List.of("ann pays ben 30", "ben pays ann 30", "ann pays ben 71"))
+                    .map(command ->
+                            ann.submit(Bytes.utf8(command)).join().orThrow().toUtf8())
+                    .containsExactly("paid", "refused: not your account", "refused: not enough credit");
+        }
     }
 
     @Test

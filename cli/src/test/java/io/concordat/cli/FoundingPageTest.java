@@ -3,8 +3,8 @@ package io.concordat.cli;
 import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 
-import io.concordat.api.Node;
 import io.concordat.change.Right;
 import io.concordat.cli.gates.SourceTree;
 import io.concordat.node.PortAllocator;
@@ -16,9 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,44 +33,69 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of the page on founding runs as printed. To save CPU, its commands and nodes run in this process. */
+/**
+ * The example of the page on founding runs as printed. To save CPU, its commands and nodes run in this process, and
+ * the restarts are left to {@code acceptance/run independent-parties}.
+ */
 @Tag("slow")
 class FoundingPageTest {
-    private static final String AGREE = "agree() { for BY in a b c; do concordat \"$@\" --cluster $BY/admin; done; }";
+    private static final String LEFT_OUT = "(?s)## (Prepare the shell|Deploy a second version).*?(?=\n## )";
+    private static final Pattern TEXT_FILE = Pattern.compile("\\$ cat > (\\S+) <<END");
     private static final Pattern VARIABLE = Pattern.compile("([A-Z]+)=\"(.*)\"");
     private static final Pattern LOOP = Pattern.compile("for X in ([a-z ]+); do (.*?);? done");
     private static final Pattern WAIT = Pattern.compile("until (.*) \\| grep (\\S+); do sleep 1; done");
-    private static final Pattern COMMAND =
-            Pattern.compile("(.*?)(?: &| > (\\S+)| +# prints (.*)| +# exits with (\\d))?");
+    private static final Pattern COMMAND = Pattern.compile("(.*?)(?: > (\\S+)| +# prints (.*)| +# exits with (\\d))?");
     private static final Pattern WORD = Pattern.compile("'[^']*'|\\S+");
 
     @TempDir
     Path home;
 
     private final Map<String, String> variables = new HashMap<>();
-    private final List<Node> nodes = new ArrayList<>();
+    private final List<Runnable> stops = new ArrayList<>();
+    private final Map<String, String> logs = new ConcurrentHashMap<>();
     private URLClassLoader example;
 
     @BeforeEach
     void compileTheExample() throws IOException {
-        Path source = SourceTree.root().resolve("examples/src/main/java/example/Bank.java");
+        Path source = SourceTree.root().resolve("examples/src/main/java");
         assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-proc:none", "-d", home.toString(), source.toString()))
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-proc:none",
+                                "-d",
+                                home.toString(),
+                                "-sourcepath",
+                                source.toString(),
+                                source.resolve("example/Company.java").toString()))
                 .isZero();
         example =
                 new URLClassLoader(new URL[] {home.toUri().toURL()}, getClass().getClassLoader());
+        // In place of --classpath, which only the launcher reads.
+        Thread.currentThread().setContextClassLoader(example);
     }
 
     @AfterEach
     void stop() throws IOException {
-        nodes.forEach(Node::close);
+        Thread.currentThread().setContextClassLoader(example.getParent());
+        stops.forEach(Runnable::run);
         example.close();
     }
 
     @Test
-    void fourOrganisationsShareALedgerThatNoneOfThemRules() throws Exception {
-        for (String line : Files.readAllLines(SourceTree.root().resolve("docs/operate/founding.md"))) {
-            if (line.startsWith("$ ") && !line.endsWith(AGREE)) {
+    void fourCompaniesShareARegistryThatNoneOfThemRules() throws Exception {
+        String page = Files.readString(SourceTree.root().resolve("docs/operate/founding.md"));
+        for (Iterator<String> lines = page.replaceAll(LEFT_OUT, "").lines().iterator(); lines.hasNext(); ) {
+            String line = lines.next();
+            Matcher file = TEXT_FILE.matcher(line);
+            if (file.matches()) {
+                Files.write(
+                        home.resolve(file.group(1)),
+                        Stream.generate(lines::next)
+                                .takeWhile(row -> !row.equals("END"))
+                                .toList());
+            } else if (line.startsWith("$ ")) {
                 follow(line.substring(2));
             }
         }
@@ -75,23 +103,20 @@ class FoundingPageTest {
         try (ConcordatAdmin admin = ConcordatAdmin.connect(home.resolve("a/admin/admin.toml"))) {
             assertThat(admin.configuration().roster().protocol()).isEqualTo("pbft");
             assertThat(admin.configuration().roster().voters()).hasSize(5);
-            assertThat(admin.rights("member-e")).contains(List.of(Right.read("ledger", "")));
+            assertThat(admin.rights("member-e")).contains(List.of(Right.read("registry", "")));
             assertThatThrownBy(() -> admin.addClient("generated", false)).hasMessageContaining("--line");
         }
         follow("concordat config set protocol raft --cluster d/admin # exits with 8");
         follow("concordat client add --name generated --cluster a/admin # exits with 2");
-        follow("concordat verify auditor/receipt.json --keys auditor/cluster.toml # prints clientName: shop-a");
-        anAccountFollowsItsNameToANewKey();
-    }
-
-    private void anAccountFollowsItsNameToANewKey() throws Exception {
-        follow("concordat prepare b/new --client --name shop-b > other.txt");
-        follow("concordat client rotate-key shop-a --line other.txt --cluster a/admin # exits with 2");
-        follow("concordat prepare a/new --client > key.txt");
-        follow("agree client rotate-key shop-a --line key.txt");
-        follow("cp a/node/cluster.toml a/new");
-        follow("bank send a/new 'shop-a pays shop-b 71' # prints not enough credit");
-        follow("concordat counter add x --cluster a/new # exits with 8");
+        follow("concordat verify auditor/receipt.json --keys auditor/cluster.toml # prints clientName: d.shop");
+        follow("concordat prepare b/new --client --name b.shop > other.txt");
+        follow("concordat client rotate-key a.shop --line other.txt --cluster a/admin # exits with 2");
+        follow("concordat counter add x --cluster d/new-shop # exits with 8");
+        assertThat(Files.readAllLines(home.resolve("d/notices.txt")))
+                .containsExactly(
+                        "1 Notice[what=offered, number=1, from=a, to=d]",
+                        "2 Notice[what=accepted, number=1, from=a, to=d]",
+                        "3 Notice[what=offered, number=2, from=d, to=a]");
     }
 
     private void follow(String line) throws Exception {
@@ -143,9 +168,15 @@ class FoundingPageTest {
             case "concordat" -> {
                 return concordat(words).exits(exit).out();
             }
-            case "bank" -> {
-                return bank(words);
+            case "call" -> {
+                List<String> call = new ArrayList<>(List.of("concordat", "call", "--cluster"));
+                call.addAll(words.subList(1, words.size()));
+                call.addAll(List.of("--machine", "registry=example.Registry"));
+                return run(call, exit);
             }
+            case "start" -> start(words.subList(1, words.size()));
+            case "await" ->
+                eventually(words.toString(), () -> textOf(words.get(2)).contains(words.get(1)));
             case "mkdir" -> Files.createDirectory(Path.of(words.get(1)));
             case "cp" -> {
                 for (String file : words.subList(1, words.size() - 1)) {
@@ -165,13 +196,16 @@ class FoundingPageTest {
         return Ran.concordat(Stream.concat(words.stream().skip(1), patience).toArray(String[]::new));
     }
 
-    private String bank(List<String> words) throws ReflectiveOperationException {
-        Class<?> bank = example.loadClass("example.Bank");
-        Path directory = Path.of(words.get(2));
-        if (words.get(1).equals("start")) {
-            nodes.add((Node) bank.getMethod("start", Path.class).invoke(null, directory));
-            return "";
-        }
-        return (String) bank.getMethod(words.get(1), Path.class, String.class).invoke(null, directory, words.get(3));
+    private void start(List<String> arguments) throws ReflectiveOperationException {
+        String log = arguments.get(1) + ".log";
+        Runnable ready = () -> logs.put(log, "ready to serve");
+        Consumer<Object> failed = reason -> logs.put(log, "the program ends: " + reason);
+        stops.add((Runnable) example.loadClass("example.Company")
+                .getMethod("start", List.class, Runnable.class, Consumer.class)
+                .invoke(null, arguments, ready, failed));
+    }
+
+    private String textOf(String file) {
+        return Files.exists(Path.of(file)) ? contentOf(Path.of(file).toFile()) : logs.getOrDefault(file, "");
     }
 }

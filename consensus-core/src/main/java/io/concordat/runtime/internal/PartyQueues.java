@@ -61,7 +61,7 @@ public final class PartyQueues {
         return number;
     }
 
-    /** The keys of the party's waiting messages. It excludes the removed ones, over which a store would have to scan. */
+    /** The keys of the party's waiting messages, without the removed ones, over which a store would have to scan. */
     public KeyRange rangeOf(String party) {
         Bytes prefix = PartyMessageKey.prefix(party);
         long next = countersOf(prefix).removed + 1;
