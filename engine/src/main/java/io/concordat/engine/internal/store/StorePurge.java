@@ -53,8 +53,8 @@ public final class StorePurge {
     }
 
     /**
-     * Those of the present {@code checkpoints} that may have tables from before the purge. They hold deleted values, and
-     * a start from one of them undoes the purge. Call it whenever {@link #reach} has returned true.
+     * Those of the present {@code checkpoints} that may have tables from before the purge. They hold deleted values,
+     * and a start from one of them undoes the purge. Call it whenever {@link #reach} has returned true.
      */
     public synchronized Set<String> unpurged(Set<String> checkpoints) {
         Set<String> found = new TreeSet<>(checkpoints);

@@ -130,7 +130,8 @@ final class StoresSwap {
             throw StorageException.failed(
                     Advice.with(
                             "the file system cannot rename " + store + ", as happens in a lower layer of an overlay",
-                            "Copy the node's whole directory with `cp -a` to an ordinary volume, and continue with that copy."),
+                            "Copy the node's whole directory with `cp -a` to an ordinary volume, and continue with"
+                                    + " that copy."),
                     e);
         }
     }

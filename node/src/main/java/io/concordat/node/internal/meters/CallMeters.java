@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The timers of calls in one registry. StatsD gets two counters instead, because its registry sends a line for each call
- * that a timer has counted. Not thread-safe.
+ * The timers of calls in one registry. StatsD gets two counters instead, because its registry sends a line for each
+ * call that a timer has counted. Not thread-safe.
  */
 final class CallMeters {
     private final MeterRegistry registry;
