@@ -19,7 +19,9 @@ import io.concordat.raft.RaftFactory;
 import io.concordat.runtime.internal.ReadAhead;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -111,15 +113,49 @@ class SimulatedReadersTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void readersAnswerAlikeUnderAllFaultsBeforeAndAfterAMoveToDisk(String protocol) {
-        simulation(protocol, WithReaders::new)
+        Simulation moving = simulation(protocol, WithReaders::new)
                 .upgradeTo(Simulation.onDisk(WithReaders::new))
-                .faults("all")
-                .seeds(1, Seeds.last(3, 300))
-                .run()
-                .orThrow();
+                .faults("all");
+        Seeds.until(moving, Seeds.last(3, 300), 30, report -> rehearsed.get() > 0);
 
         assertThat(answeredByReaders).hasPositiveValue();
         assertThat(rehearsed).hasPositiveValue();
+    }
+
+    @Test
+    void longOrderedQueriesGetRightAnswersBesideAByzantineMember() {
+        assertLongOrderedQueriesPass(4);
+    }
+
+    @Tag("nightly")
+    @Test
+    void longOrderedQueriesGetRightAnswersFromSevenMembers() {
+        assertLongOrderedQueriesPass(7);
+    }
+
+    private void assertLongOrderedQueriesPass(int nodes) {
+        Set<String> slotsOfQueries = new HashSet<>();
+        AtomicLong longAtTheirSlot = new AtomicLong();
+        Simulation lying = simulation("pbft", WithReaders::new)
+                .nodes(nodes)
+                .byzantine(nodes / 3, "false-replies,stale-answers")
+                .faults("crash,change-client")
+                .time(Duration.ofSeconds(3))
+                .trace((nanos, process, what, detail) -> {
+                    if (what.equals("apply") && detail.contains("QUERY")) {
+                        slotsOfQueries.add(detail.split(" ", 2)[0]);
+                    } else if (detail.startsWith("long query at ")
+                            && slotsOfQueries.contains(detail.split(" ", 5)[3])) {
+                        longAtTheirSlot.incrementAndGet();
+                    }
+                });
+
+        Seeds.until(lying, Seeds.last(1, 30), 30, report -> {
+            slotsOfQueries.clear();
+            return longAtTheirSlot.get() >= 2L * nodes;
+        });
+
+        assertThat(longAtTheirSlot).hasValueGreaterThanOrEqualTo(2L * nodes);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.concordat.api.Command;
 import io.concordat.api.ConcurrentReads;
 import io.concordat.api.DurableStore;
 import io.concordat.api.KeyedState;
+import io.concordat.api.Node;
 import io.concordat.api.Query;
 import io.concordat.api.StateMap;
 import io.concordat.api.TypedGroup;
@@ -22,6 +23,7 @@ import io.concordat.node.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
@@ -40,7 +42,9 @@ class ConcurrentReadsTest {
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private final CompletableFuture<String> warning = new CompletableFuture<>();
     private final AtomicBoolean hangs = new AtomicBoolean(true);
+    private final Semaphore reportsBegun = new Semaphore(0);
     private final Logger engine = (Logger) LoggerFactory.getLogger("io.concordat.engine.internal.readers");
+    private final Logger machines = (Logger) LoggerFactory.getLogger("io.concordat.engine.internal.execution");
     private final AppenderBase<ILoggingEvent> log = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
@@ -71,6 +75,10 @@ class ConcurrentReadsTest {
         @Override
         protected String answer(String query, Query context) {
             if (query.equals("hang") && hangs.getAndSet(false)) {
+                released.join();
+            }
+            if (query.equals("report")) {
+                reportsBegun.release();
                 released.join();
             }
             return switch (query) {
@@ -104,15 +112,21 @@ class ConcurrentReadsTest {
     @AfterEach
     void release() {
         released.complete(true);
-        engine.detachAppender(log);
-        engine.setLevel(null);
+        for (Logger logger : List.of(engine, machines)) {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
+    }
+
+    private void listenTo(Logger logger) {
+        log.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(log);
     }
 
     @Test
     void aReaderThatHangsIsNamedAndDelaysNoCommandHandoverOrStop() throws Exception {
-        log.start();
-        engine.setLevel(Level.WARN);
-        engine.addAppender(log);
+        listenTo(engine);
         try (TestCluster cluster = TestCluster.raft(3)
                 .host("notes", Note::new)
                 .host("plain", Heir::new)
@@ -142,6 +156,57 @@ class ConcurrentReadsTest {
                     .extracting(Throwable::getMessage)
                     .containsOnly("planned");
             cluster.assertEqualStates();
+        }
+    }
+
+    @Test
+    void sevenPbftMembersTakeWritesDuringAReportAndAnswerFromItsSlot() throws Exception {
+        try (TestCluster cluster = TestCluster.pbft(7).host("notes", Note::new).start()) {
+            TypedGroup<String, String> notes = cluster.group("notes", CODEC).within(PATIENCE);
+            notes.submit("before").get();
+            CompletableFuture<String> report = notes.query("report");
+            assertThat(reportsBegun.tryAcquire(7, PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+
+            notes.submit("during").get();
+            assertThat(notes.query("last").get()).isEqualTo("during");
+            released.complete(true);
+
+            assertThat(report.get()).isEqualTo("before");
+        }
+    }
+
+    @Test
+    void theNodeLimitsItsQueriesButEachGroupRunsOne() throws Exception {
+        try (Node node = Concordat.inMemory()
+                .set("readers.queries", "1")
+                .host("busy", Note::new)
+                .host("idle", Note::new)
+                .start()) {
+            TypedGroup<String, String> busy = node.group("busy", CODEC).within(PATIENCE);
+            CompletableFuture<String> report = busy.query("report");
+            assertThat(reportsBegun.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+
+            assertThat(node.group("idle", CODEC)
+                            .within(PATIENCE)
+                            .query("thread")
+                            .get())
+                    .contains("-reader-");
+            assertThatThrownBy(busy.within(Duration.ofMillis(300)).query("last")::get)
+                    .hasMessageContaining("in time");
+            released.complete(true);
+            assertThat(report).succeedsWithin(PATIENCE);
+        }
+    }
+
+    @Test
+    void aSubclassThatLosesTheAnnotationIsNamed() throws Exception {
+        listenTo(machines);
+        try (Node node = Concordat.inMemory().host("notes", Heir::new).start()) {
+            node.group("notes", CODEC).within(PATIENCE).submit("written").get();
+
+            assertThat(warning.getNow("")).contains("Heir does not inherit @ConcurrentReads", "Note");
         }
     }
 

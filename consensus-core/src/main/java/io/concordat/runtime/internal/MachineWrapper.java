@@ -14,6 +14,11 @@ public interface MachineWrapper {
         AnswerCheck NONE = (answer, thrown) -> {};
 
         void answered(@Nullable Bytes answer, @Nullable Throwable thrown);
+
+        /** How much longer the query should seem to run. In the simulator, no time passes during a call. */
+        default long extraNanos() {
+            return 0;
+        }
     }
 
     StateMachine wrapped();

@@ -1,8 +1,6 @@
 package io.concordat.engine.internal.apply;
 
 import io.concordat.batch.LogEntry;
-import io.concordat.change.internal.EpochSettings;
-import io.concordat.engine.internal.context.NodeShares;
 import io.concordat.engine.internal.context.ReplicaContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,23 +12,13 @@ import java.util.List;
  */
 public final class ApplyGate {
     public final Applier applier;
-    private final ReplicaContext context;
-    private final long stateLimit;
+    private final FrozenRoom room;
     private final List<List<LogEntry>> held = new ArrayList<>();
     private boolean closed;
 
     public ApplyGate(ReplicaContext context, Applier applier) {
         this.applier = applier;
-        this.stateLimit = EpochSettings.decode(context.setup().settings())
-                .limitsOf(context.groupId(), context.setup().settings())
-                .state();
-        this.context = context;
-    }
-
-    private long mostRetained() {
-        NodeShares shares = context.shares();
-        // The protocol uses the other half for entries.
-        return shares.cacheBytes() / 2 + context.setup().facts().spareHeapBytes() / shares.groups();
+        this.room = new FrozenRoom(context);
     }
 
     public void apply(List<LogEntry> entries) {
@@ -48,7 +36,7 @@ public final class ApplyGate {
         if (closed) {
             return;
         }
-        if (applier.retainedBytes() <= mostRetained() + Math.max(0, stateLimit - applier.gauges.stateBytes())) {
+        if (applier.retainedBytes() <= room.bytes(applier.gauges.stateBytes())) {
             release();
         } else {
             applier.hurrySnapshot();

@@ -56,12 +56,28 @@ public final class BucketNode {
         return node == null ? 0 : node.fingerprint;
     }
 
+    /** The heap below {@code old} that the bucket {@code later} does not share. */
+    @SuppressWarnings("ReferenceEquality")
+    static long bytesOnlyIn(@Nullable BucketNode old, @Nullable BucketNode later) {
+        BucketNode now = old == null ? null : find(later, old.key);
+        if (old == null || old == now) {
+            return 0;
+        }
+        long replaced = now != null && now.value == old.value ? 0 : (long) old.key.length() + old.value.length();
+        return FrozenState.ENTRY_OVERHEAD + replaced + bytesOnlyIn(old.left, later) + bytesOnlyIn(old.right, later);
+    }
+
     static @Nullable Bytes get(@Nullable BucketNode top, Bytes key) {
+        BucketNode found = find(top, key);
+        return found == null ? null : found.value;
+    }
+
+    private static @Nullable BucketNode find(@Nullable BucketNode top, Bytes key) {
         BucketNode at = top;
         while (at != null) {
             int order = key.compareTo(at.key);
             if (order == 0) {
-                return at.value;
+                return at;
             }
             at = order < 0 ? at.left : at.right;
         }

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.PriorityQueue;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,6 +92,15 @@ public final class BucketState extends FrozenState {
     @Override
     public long heapBytes() {
         return heapBytes;
+    }
+
+    @Override
+    public long heapBytesBeyond(FrozenState later) {
+        return later instanceof BucketState other
+                ? IntStream.range(0, Page.WIDTH * Page.WIDTH)
+                        .mapToLong(bucket -> BucketNode.bytesOnlyIn(top(bucket), other.top(bucket)))
+                        .sum()
+                : heapBytes;
     }
 
     @Override

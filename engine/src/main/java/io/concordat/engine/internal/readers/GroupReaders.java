@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 public final class GroupReaders {
     private static final long IDLE_NANOS = 5_000_000_000L;
 
-    final ReaderSource source;
+    public final ReaderSource source;
     final Clock clock;
     private final Supplier<Loop> timers;
 

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** Asks before a reader gets anything from its view. */
 record MeteredView(ReaderView frozen, Meter meter) implements View {
     interface Meter {
-        /** One read of so many bytes. Throws {@link java.util.concurrent.CancellationException} to refuse it. */
-        void read(long bytes);
+        /** One read. Throws {@link java.util.concurrent.CancellationException} to refuse it. */
+        void read();
 
         void storeFailed();
     }
@@ -20,7 +20,7 @@ record MeteredView(ReaderView frozen, Meter meter) implements View {
     public @Nullable Bytes get(Bytes key) {
         try {
             Bytes value = frozen.entries().get(key);
-            meter.read(key.length() + (value == null ? 0L : value.length()));
+            meter.read();
             return value;
         } catch (UncheckedIOException e) {
             meter.storeFailed();
@@ -35,12 +35,12 @@ record MeteredView(ReaderView frozen, Meter meter) implements View {
 
     @Override
     public void scan(KeyRange range, Visitor visitor) {
-        meter.read(0);
+        meter.read();
         // The machine may throw the same exception as the store, as a parser of JSON does.
         boolean[] inVisitor = {false};
         try {
             frozen.entries().scan(range, (key, value) -> {
-                meter.read((long) key.length() + value.length());
+                meter.read();
                 inVisitor[0] = true;
                 boolean continues = visitor.visit(key, value);
                 inVisitor[0] = false;
@@ -57,7 +57,7 @@ record MeteredView(ReaderView frozen, Meter meter) implements View {
     /** A store counts by reading. */
     @Override
     public long count(KeyRange range) {
-        meter.read(0);
+        meter.read();
         return frozen.isOnDisk() ? View.super.count(range) : frozen.entries().count(range);
     }
 }

@@ -18,14 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReaderPool {
     // The threads mostly wait for the disk, so their number does not follow the cores.
-    private static final int QUERY_THREADS = 32;
     private static final int REHEARSAL_THREADS = 48;
 
     private static final long WATCH_NANOS = 500_000_000;
     private static final long BEHIND_QUICK_NANOS = 2_000_000;
 
     private final HostRuntime runtime;
-    private final ReaderQueue queries = new ReaderQueue(QUERY_THREADS);
+    private final ReaderQueue queries;
     private final ReaderQueue rehearsals = new ReaderQueue(REHEARSAL_THREADS);
     private @Nullable Loop timers;
     private @Nullable Executor threads;
@@ -37,7 +36,8 @@ public final class ReaderPool {
     private boolean callsLater;
     private boolean watching;
 
-    public ReaderPool(HostRuntime runtime) {
+    public ReaderPool(HostRuntime runtime, int queryThreads) {
+        this.queries = new ReaderQueue(queryThreads);
         this.runtime = runtime;
     }
 
@@ -54,6 +54,21 @@ public final class ReaderPool {
     public void close(GroupReaders group) {
         group.close();
         cancel(group);
+    }
+
+    /** Ends the jobs that their next read would end, so that their views are free at once. */
+    public void endDue() {
+        long now = runtime.clock().monotonicNanos();
+        jobs().forEach(job -> job.endIfDue(now));
+    }
+
+    /** Runs {@code becomesLong} and returns true, unless the job's owner has enough long jobs running. */
+    synchronized boolean admitAsLong(ReaderJob job, Runnable becomesLong) {
+        boolean room = queueOf(job).hasRoomAsLong(job);
+        if (room) {
+            becomesLong.run();
+        }
+        return room;
     }
 
     public void submit(List<? extends ReaderJob> jobs) {

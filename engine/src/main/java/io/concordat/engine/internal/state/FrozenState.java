@@ -38,6 +38,11 @@ public abstract class FrozenState implements View {
     /** Memory that all entries are estimated to take: a function of the content. */
     public abstract long heapBytes();
 
+    /** The heap that this state does not share with a {@code later} one, by estimate; all of it if unknown. */
+    public long heapBytesBeyond(FrozenState later) {
+        return heapBytes();
+    }
+
     /** All keys and values, and {@link #ENTRY_OVERHEAD} for each entry, whatever its size. */
     public long flatBytes() {
         return heapBytes();

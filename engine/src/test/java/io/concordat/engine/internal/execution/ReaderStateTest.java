@@ -18,7 +18,7 @@ class ReaderStateTest {
         heap.becomeTree();
         new RandomAccesses().open(heap);
         MachineCalls calls = new MachineCalls("test");
-        ReaderState reader = new ReaderState(calls);
+        ReaderState reader = new ReaderState(calls, new SharedMapCheck(new MachineCalls("test")));
 
         reader.on(
                 heap.freeze(),

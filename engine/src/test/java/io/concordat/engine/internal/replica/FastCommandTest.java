@@ -29,6 +29,7 @@ import io.concordat.engine.internal.context.SharedByGroups;
 import io.concordat.engine.internal.epoch.FixedEpoch;
 import io.concordat.engine.internal.host.GroupOpener;
 import io.concordat.engine.internal.intake.Backpressure;
+import io.concordat.engine.internal.intake.Caller;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.Routes;
 import io.concordat.engine.internal.intake.PendingReads;
@@ -218,7 +219,12 @@ class FastCommandTest {
             applier.read(
                     index + 1,
                     List.of(new PendingReads.Read(
-                            client, id, Bytes.utf8(query), Arrival.NEVER, Long.MAX_VALUE, share)));
+                            new Caller(client, share),
+                            id,
+                            Bytes.EMPTY,
+                            Bytes.utf8(query),
+                            Arrival.NEVER,
+                            Long.MAX_VALUE)));
         }
         loop.runAll();
 

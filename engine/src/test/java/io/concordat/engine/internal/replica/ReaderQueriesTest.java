@@ -41,13 +41,6 @@ class ReaderQueriesTest {
         };
     }
 
-    private void readForLong(KeyedState state) {
-        for (int i = 0; i < 10; i++) {
-            group.stage.advance(Duration.ofMillis(10));
-            state.get(KEY);
-        }
-    }
-
     private List<String> answersAfter(String query) {
         group.ask(group.answers().size() + 100L, query);
         group.runReaders();
@@ -163,7 +156,7 @@ class ReaderQueriesTest {
         assertThat(group.store.openViews).isZero();
         group.runReaders();
 
-        assertThat(group.answers()).containsExactly("NOT_LEADER");
+        assertThat(group.answers()).containsExactly("LEADERSHIP_LOST");
     }
 
     @Test
@@ -180,19 +173,53 @@ class ReaderQueriesTest {
     }
 
     @Test
-    void oneClientPinsFewViewsAndItsFurtherQueriesWait() {
-        for (int i = 0; i < 40; i++) {
-            group.run("k=" + i);
-            group.ask(i, "k");
-        }
-        assertThat(group.store.openViews).isEqualTo(16);
-        group.ask(new FakeClient(ContractNode.OTHER_CLIENT), 1, "k");
-        assertThat(group.store.openViews).isEqualTo(17);
-
+    void aClosedConnectionEndsItsQueriesAtTheirNextRead() {
+        FakeClient successor = new FakeClient(ContractNode.CLIENT);
+        during("report", state -> {
+            group.callerOf(group.client).connectionClosed();
+            state.get(KEY);
+            group.onReaders.add("after the read");
+        });
+        group.ask(1, "report");
+        group.order(2, "waiting");
+        group.ask(successor, 1, "k");
         group.runReaders();
 
-        assertThat(group.answers()).hasSize(40).startsWith("0", "1").endsWith("39", "39");
+        assertThat(group.onReaders).containsOnly("open", "report", "k");
+        assertThat(successor.answers()).singleElement().matches(answer -> answer.getError()
+                .isEmpty());
         assertThat(group.store.openViews).isZero();
+    }
+
+    @Test
+    void theTimeOfReadersDoesNotShrinkTheRoomForReads() {
+        during("k", state -> group.stage.advance(Duration.ofMillis(50)));
+        IntStream.range(0, 50).forEach(id -> group.order(id, "k"));
+        group.runReaders();
+        IntStream.range(50, 100).forEach(id -> group.order(id, "k"));
+        group.runReaders();
+
+        assertThat(group.orderedAnswers()).hasSize(100).doesNotContain("BUSY");
+    }
+
+    @Test
+    void aCommandThatUsesTheMapOfAReaderStopsTheMemberInsteadOfFailing() {
+        during("open", state -> {
+            group.inExecuting = () -> state.put(KEY, KEY);
+        });
+        answersAfter("k");
+
+        assertThatThrownBy(() -> group.run("k=1")).hasStackTraceContaining("share a map");
+    }
+
+    @Test
+    void aQueryThatUsesTheMapOfAnotherReaderNamesTheCause() {
+        during("open", shared -> during("k", own -> shared.get(KEY)));
+        answersAfter("k");
+        group.stage.advance(Duration.ofSeconds(11));
+
+        assertThat(answersAfter("k")).containsExactly("none", "INTERNAL");
+        assertThat(group.client.answers().get(1).getMessage()).contains("share a map");
     }
 
     @Test
@@ -221,11 +248,12 @@ class ReaderQueriesTest {
         AtomicInteger running = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         during("long", state -> {
-            readForLong(state);
+            group.readForLong(state);
             most.accumulateAndGet(running.incrementAndGet(), Math::max);
             group.runReaders();
             running.decrementAndGet();
         });
+        group.timeout = Duration.ofSeconds(20);
         IntStream.range(0, 20).forEach(id -> group.ask(id, "long"));
 
         assertThat(answersAfter("k")).hasSize(21).startsWith("short").containsOnly("short", "none");
@@ -240,7 +268,7 @@ class ReaderQueriesTest {
     void aLongQueryWaitsForItsTurnOnlyUntilItsDeadline() {
         List<String> whileOthersRun = new ArrayList<>();
         during("long", state -> {
-            readForLong(state);
+            group.readForLong(state);
             boolean hasLastPermit = Collections.frequency(group.onReaders, "long") == 4;
             group.runReaders();
             if (hasLastPermit) {
@@ -307,7 +335,7 @@ class ReaderQueriesTest {
         group.run("k=short");
         group.inReader = (request, state) -> {
             if (request.equals("long")) {
-                readForLong(state);
+                group.readForLong(state);
                 group.runReaders();
             } else if (request.equals("k")) {
                 group.stage.advance(Duration.ofMillis(500));

@@ -13,6 +13,7 @@ import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
+import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
@@ -35,7 +36,11 @@ import io.concordat.engine.internal.epoch.FixedEpoch;
 import io.concordat.engine.internal.execution.FaultyKeyedStore;
 import io.concordat.engine.internal.host.GroupOpener;
 import io.concordat.engine.internal.intake.Backpressure;
+import io.concordat.engine.internal.intake.Caller;
+import io.concordat.engine.internal.intake.OrderedQuery;
+import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.Routes;
+import io.concordat.engine.internal.intake.PendingBundles.SessionKey;
 import io.concordat.engine.internal.intake.PendingReads;
 import io.concordat.engine.internal.peers.PeerTraffic;
 import io.concordat.error.StartRefused;
@@ -45,7 +50,9 @@ import io.concordat.runtime.internal.ReadAhead;
 import io.concordat.transport.Frame;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -69,10 +76,16 @@ final class ReadingGroup {
     /** Runs at the beginning of those calls. */
     BiConsumer<String, KeyedState> inReader = (request, state) -> {};
 
+    /** Runs at the beginning of the calls of the executing instance. */
+    Runnable inExecuting = () -> {};
+
+    Duration timeout = TIMEOUT;
     long clusterNanos;
     final Backpressure backpressure = new Backpressure(Limits.DEFAULTS, new Budget(1 << 20), new GroupCounters());
     private LogEntry last = LogChain.genesis(ContractNode.MAIN, ContractNode.GENESIS);
     private long commands;
+    private final Routes routes = new Routes(Limits.DEFAULTS);
+    private final Map<FakeClient, Caller> callers = new HashMap<>();
 
     /** A command is "key=value", with a request id if it begins with '#'. A query is a key. */
     @ConcurrentReads
@@ -96,6 +109,8 @@ final class ReadingGroup {
             if (state instanceof ReadAhead) {
                 onReaders.add(request);
                 inReader.accept(request, state);
+            } else {
+                inExecuting.run();
             }
         }
 
@@ -137,8 +152,12 @@ final class ReadingGroup {
         }
     }
 
-    @SuppressWarnings("NullAway") // An applier needs no transport, keys or log writer.
     ReadingGroup(boolean onDisk) {
+        this(onDisk, Settings.NONE, Limits.DEFAULTS);
+    }
+
+    @SuppressWarnings("NullAway") // An applier needs no transport, keys or log writer.
+    ReadingGroup(boolean onDisk, Settings settings, Limits limits) {
         Supplier<StateMachine> machines =
                 () -> onDisk ? new MachineOnDisk("main", new Values(), () -> store) : new Values();
         EpochStart plain = EpochStart.PLAIN;
@@ -161,8 +180,8 @@ final class ReadingGroup {
                 ContractNode.CLUSTER,
                 ContractNode.GENESIS,
                 false,
-                EpochSettings.encode(epoch, Settings.NONE),
-                Limits.DEFAULTS,
+                EpochSettings.encode(epoch, settings),
+                limits,
                 new ScriptedProtocol.Factory(""),
                 List.of(new HostSetup.HostedGroup(0, "main", machines)),
                 new InMemoryDisk(),
@@ -170,7 +189,7 @@ final class ReadingGroup {
                 stage,
                 null,
                 new Ed25519Verifier(),
-                null);
+                new SnapshotReplicaTest.Facts());
         try {
             FixedEpoch epochs = new FixedEpoch(setup);
             OpenedGroup opened = new GroupOpener(setup, epochs, 1).openAll().get(0);
@@ -185,10 +204,7 @@ final class ReadingGroup {
                     reason -> {});
             parts = new GroupParts(node, opened, new PeerTraffic(node, opened.known()));
             applier = new Applier(
-                    new ReplicaContext(parts, opened.start()),
-                    opened.start(),
-                    new Routes(Limits.DEFAULTS),
-                    new FastCommandTest.Unheard());
+                    new ReplicaContext(parts, opened.start()), opened.start(), routes, new FastCommandTest.Unheard());
         } catch (StartRefused e) {
             throw new AssertionError(e);
         }
@@ -217,13 +233,59 @@ final class ReadingGroup {
         applier.read(
                 last.index(),
                 List.of(new PendingReads.Read(
-                        from,
+                        callerOf(from),
                         id,
+                        Bytes.EMPTY,
                         Bytes.utf8(query),
-                        now + TIMEOUT.toNanos() / 2,
-                        now + TIMEOUT.toNanos(),
-                        backpressure.enter(from.clientKey()))));
+                        now + timeout.toNanos() / 2,
+                        now + timeout.toNanos())));
         stage.settle();
+    }
+
+    Caller callerOf(FakeClient from) {
+        return callers.computeIfAbsent(from, same -> new Caller(from, backpressure.enter(from.clientKey())));
+    }
+
+    /** Gives a query of {@link #client} the next slot. Copies have the same {@code id}. */
+    void order(long id, String query) {
+        Bundle bundle = orderedQuery(id, query);
+        OrderedQuery awaited = new OrderedQuery(callerOf(client), stage.clock().monotonicNanos() + timeout.toNanos());
+        routes.put(SessionKey.of(bundle), new Arrival(client, bundle, null, Arrival.NEVER, () -> {}, awaited));
+        commit(bundle);
+        routes.remove(SessionKey.of(bundle), client);
+    }
+
+    /** As {@link #order}, before the client's own copy has reached this member. */
+    void orderUnawaited(long id, String query) {
+        commit(orderedQuery(id, query));
+    }
+
+    private Bundle orderedQuery(long id, String query) {
+        Bytes session = new ByteWriter(16).u64(0).u64(id).toBytes();
+        return Bundle.query(
+                new Bundle.Identity(ContractNode.CLUSTER, 0, session, client.clientKey()),
+                Bytes.utf8(query),
+                ContractNode.CLIENT::sign);
+    }
+
+    /** As {@link #answers}, for ordered queries. A text ends with '@' and its index. */
+    List<String> orderedAnswers() {
+        List<String> all = new ArrayList<>();
+        for (Frame frame : client.frames(Frame.Kind.REPLIES)) {
+            var header = FakeClient.parse(frame);
+            all.add(
+                    header.getError().isEmpty()
+                            ? frame.joinedPayload().toUtf8().substring(1) + "@" + header.getIndex()
+                            : header.getError());
+        }
+        return all;
+    }
+
+    void readForLong(KeyedState state) {
+        for (int i = 0; i < 10; i++) {
+            stage.advance(Duration.ofMillis(20));
+            state.get(Bytes.EMPTY);
+        }
     }
 
     void runReaders() {

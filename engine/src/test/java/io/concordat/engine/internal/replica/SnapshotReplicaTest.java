@@ -93,7 +93,7 @@ class SnapshotReplicaTest {
         }
     }
 
-    private static final class Facts implements HostSetup.NodeFacts {
+    static final class Facts implements HostSetup.NodeFacts {
         @Override
         public double cpuSeconds() {
             return 0;

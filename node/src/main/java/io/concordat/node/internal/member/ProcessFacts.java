@@ -5,6 +5,7 @@ import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.usage.NodeUsage;
 import io.concordat.net.NettyTransport;
 import io.concordat.runtime.internal.CertificateFacts;
+import io.concordat.runtime.internal.ReaderFacts;
 import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
@@ -13,7 +14,7 @@ import java.util.function.LongSupplier;
 
 /** What the status reports of the process around a node. */
 record ProcessFacts(boolean tls, LastingParts parts, LongSupplier spareHeap, NodeUsage usage)
-        implements HostSetup.NodeFacts, CertificateFacts, NodeUsage.Facts {
+        implements HostSetup.NodeFacts, CertificateFacts, NodeUsage.Facts, ReaderFacts {
     @Override
     public Optional<CertificateStatus> certificates() {
         return parts.transport() instanceof NettyTransport network
@@ -41,6 +42,11 @@ record ProcessFacts(boolean tls, LastingParts parts, LongSupplier spareHeap, Nod
     @Override
     public long spareHeapBytes() {
         return spareHeap.getAsLong();
+    }
+
+    @Override
+    public int queriesAtOnce() {
+        return (int) parts.own().number("readers.queries", MOST_QUERIES, 1, MOST_QUERIES);
     }
 
     @Override
