@@ -82,6 +82,10 @@ final class ChangingNodes {
     /** How one node deviates. */
     static final class Node {
         boolean silent;
+        /** It answers everything but queries. */
+        boolean holdsQueries;
+
+        Map<String, String> conditions = Map.of();
         boolean oldRelease;
         String release = "";
         int revision = 2;
@@ -260,23 +264,30 @@ final class ChangingNodes {
                         .setLeader(leader())
                         .setChanges(!node.oldRelease)
                         .setRelease(node.release)
+                        .putAllConditions(node.conditions)
                         .setAppliedIndex(node.applied)
                         .setStateIndex(node.applied)
                         .setStateHash(ByteString.copyFromUtf8(node.state));
                 say(what, Frame.Kind.STATUS_REPLY, status, Bytes.EMPTY);
             }
             case QUERY -> {
-                ClientWire.QueryReply.Builder reply = ClientWire.QueryReply.newBuilder()
-                        .setId(Protobuf.decode(ClientWire.Query.parser(), header)
-                                .getId())
-                        .setEpoch(epochOf(what.node()))
-                        .setLeader(leader())
-                        .setError(serves(what.node()) ? "" : "NOT_LEADER");
-                say(what, Frame.Kind.QUERY_REPLY, reply, Bytes.utf8("read at the leader"));
+                if (!node.holdsQueries) {
+                    answerQuery(what, serves(what.node()) ? "" : "NOT_LEADER", "read at the leader");
+                }
             }
             case ADMIN -> operate(what, Protobuf.decode(ClientWire.AdminRequest.parser(), header));
             default -> execute(what, what.bundle());
         }
+    }
+
+    void answerQuery(Arrived what, String error, String answer) throws MalformedException {
+        ClientWire.QueryReply.Builder reply = ClientWire.QueryReply.newBuilder()
+                .setId(Protobuf.decode(ClientWire.Query.parser(), what.frame().header())
+                        .getId())
+                .setEpoch(epochOf(what.node()))
+                .setLeader(leader())
+                .setError(error);
+        say(what, Frame.Kind.QUERY_REPLY, reply, Bytes.utf8(answer));
     }
 
     private void operate(Arrived what, ClientWire.AdminRequest request) throws MalformedException {
