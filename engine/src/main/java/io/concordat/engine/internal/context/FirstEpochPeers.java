@@ -19,7 +19,7 @@ import org.slf4j.Logger;
  * base of epoch 1 instead.
  *
  * <p>Until the first change the handshake compares the rules. After it the handshake admits every member, so replicas
- * that are still in epoch 0 send each other a {@link Fingerprint} of their rules. Release 0.3 sends none. Thread-safe.
+ * that have run in epoch 0 send each other a {@link Fingerprint} of their rules. Release 0.3 sends none. Thread-safe.
  */
 public final class FirstEpochPeers {
     private static final Logger LOG = Logs.of(FirstEpochPeers.class);
@@ -54,8 +54,12 @@ public final class FirstEpochPeers {
 
     /** Sends the rules of this node to all connected peers. */
     public void announce(EpochLinks links) {
+        links.connected().forEach(peer -> announceTo(peer, links));
+    }
+
+    public void announceTo(int peer, EpochLinks links) {
         if (own != null) {
-            links.connected().forEach(peer -> links.send(peer, own));
+            links.send(peer, own);
         }
     }
 
