@@ -73,6 +73,10 @@ final class SimulationRun {
     }
 
     void start() {
+        start(BEFORE_FAULTS);
+    }
+
+    void start(long nanosBeforeFaults) {
         if (cluster.plan.varied) {
             cluster.tracer.line(0, "mix", cluster.plan.mix);
         }
@@ -89,7 +93,7 @@ final class SimulationRun {
             progress.beforeFaults();
         }
         faults.runEpisode();
-        cluster.time.after(BEFORE_FAULTS, null, Activity.CONTROL, faults::begin);
+        cluster.time.after(nanosBeforeFaults, null, Activity.CONTROL, faults::begin);
         invalidChanges.begin();
     }
 

@@ -32,6 +32,12 @@ final class PaddedStore implements DurableStore {
     /** Reading fails from here on, as with a damaged table file. */
     long unreadableFrom = Long.MAX_VALUE;
 
+    /** How often a checkpoint has replaced a later state. */
+    int setbacks;
+
+    boolean refusesCheckpoints;
+    Runnable beforeCommand = () -> {};
+
     PaddedStore(long size) {
         this.size = size;
     }
@@ -45,6 +51,7 @@ final class PaddedStore implements DurableStore {
 
             @Override
             public Bytes apply(Command command) {
+                beforeCommand.run();
                 count++;
                 executions++;
                 return Bytes.EMPTY;
@@ -67,12 +74,16 @@ final class PaddedStore implements DurableStore {
     }
 
     @Override
-    public void save(String checkpoint) {
+    public void save(String checkpoint) throws IOException {
+        if (refusesCheckpoints) {
+            throw new IOException("no space left");
+        }
         saved.put(checkpoint, count);
     }
 
     @Override
     public void revert(String checkpoint) {
+        setbacks += saved.get(checkpoint) < count ? 1 : 0;
         count = saved.get(checkpoint);
     }
 

@@ -11,6 +11,8 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Right;
+import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -18,17 +20,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 
-/** The member and the client of store-restart.sh. */
+/** The member and the client of store-restart.sh and store-catches-up.sh. */
 public final class StoreRestart {
     private static final String GROUP = "blocks";
     private static final Bytes FILL = Bytes.utf8("fill");
     private static final Bytes KILOBYTE = Bytes.wrap(new byte[1_000]);
 
+    private static final boolean HOLDS_REPLAY = Boolean.getBoolean("hold.replay");
+
+    private final AtomicLong replayed = new AtomicLong();
     private final AtomicLong executed = new AtomicLong();
     private final AtomicLong repeated = new AtomicLong();
     private final AtomicLong heard = new AtomicLong();
@@ -64,6 +71,9 @@ public final class StoreRestart {
                 random.nextBytes(value);
                 state.put(new ByteWriter(12).u64(count).u32(block).toBytes(), Bytes.wrap(value));
             }
+            if (HOLDS_REPLAY) {
+                holdReplay();
+            }
             executed.set(count);
             repeated.addAndGet(count <= executedAtStop ? 1 : 0);
             return number;
@@ -72,6 +82,16 @@ public final class StoreRestart {
         @Override
         public Bytes query(Query query) {
             return Bytes.EMPTY;
+        }
+    }
+
+    /** Waits for the script's SIGKILL in the middle of the missed epochs. */
+    private void holdReplay() {
+        boolean inReplay = StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".EpochReplay")));
+        if (inReplay && replayed.incrementAndGet() == 20) {
+            System.out.println("held");
+            new CompletableFuture<Void>().join();
         }
     }
 
@@ -87,7 +107,16 @@ public final class StoreRestart {
                         sent -> sent < Long.parseLong(args[2]));
             case "write" -> submit(ConcordatClient.connect(client), KILOBYTE, sent -> sent < Long.parseLong(args[2]));
             case "load" -> submit(ConcordatClient.connect(client), KILOBYTE, sent -> !Files.exists(Path.of(args[2])));
-            default -> throw new IllegalArgumentException("member, fill, write or load, not " + args[0]);
+            case "steady" ->
+                submit(
+                        ConcordatClient.connect(client, directory.resolve("cluster.toml"), Duration.ofMinutes(1)),
+                        KILOBYTE,
+                        sent -> {
+                            LockSupport.parkNanos(10_000_000);
+                            return !Files.exists(Path.of(args[2]));
+                        });
+            case "keys" -> addKeys(directory, Path.of(args[2]), Integer.parseInt(args[3]));
+            default -> throw new IllegalArgumentException("member, fill, write, load, steady or keys, not " + args[0]);
         }
     }
 
@@ -121,6 +150,17 @@ public final class StoreRestart {
         System.out.println("{\"executedBefore\":" + executedAtStop + ",\"repeated\":" + repeated + ",\"readyMillis\":"
                 + ManagementFactory.getRuntimeMXBean().getUptime() + "}");
         Thread.currentThread().join();
+    }
+
+    /** One every five seconds, until the file {@code enough} exists. */
+    private static void addKeys(Path directory, Path enough, int most) throws InterruptedException {
+        try (ConcordatAdmin admin = ConcordatAdmin.connect(directory.resolve("admin.toml"))) {
+            long began = System.currentTimeMillis();
+            for (int i = 0; i < most && !Files.exists(enough); i++) {
+                Thread.sleep(Math.max(0, began + 5_000L * i - System.currentTimeMillis()));
+                admin.addClient("key-" + began + "-" + i, List.of(Right.read(GROUP, "")));
+            }
+        }
     }
 
     /** Throws if a call fails, or if a command is not executed exactly once. Prints the number of calls. */

@@ -38,6 +38,11 @@ public final class LargeStates {
         return Math.max(storeBytes, LARGE_BYTES) / STORE_PER_LOG;
     }
 
+    /** The most bytes of log that wait for a member while it fetches a large store, and until it has caught up. */
+    public static long logDuringATransfer(long storeBytes) {
+        return Math.max(storeBytes, LARGE_BYTES);
+    }
+
     /** Whether the transfer may outlast the next snapshots, and is too costly to begin again. */
     public static boolean takesLongToFetch(SnapshotId id) {
         return id.leastStoreBytes() > 0 || isLarge(id.bytes());

@@ -29,6 +29,7 @@ public final class GroupParts {
     public final GroupCounters counters = new GroupCounters();
     public final PeerOutput peers;
     public final KeptSnapshots snapshots;
+    public final KeptEpochs keptEpochs;
     public final FirstEpochPeers firstPeers;
     public final StateStanding standing;
     public final StoreSpace storeSpace;
@@ -63,6 +64,7 @@ public final class GroupParts {
         this.firstPeers = new FirstEpochPeers(node, name, opened.firstRules());
         this.snapshots =
                 new KeptSnapshots(node, opened, loop, (to, message) -> loop.execute(() -> peers.send(to, message)));
+        this.keptEpochs = new KeptEpochs(this, opened);
         snapshots.store.importOn(task -> loop("store").execute(task));
         snapshots.store.fetchWithin(node.shared().pieces);
         conditions.onReadinessChange(this::roleChanged);
@@ -71,6 +73,11 @@ public final class GroupParts {
     /** As {@link io.concordat.engine.internal.snapshot.StoreCheckpoints#bytes}. Any thread. */
     public long storeBytes() {
         return snapshots.store.checkpoints().bytes();
+    }
+
+    /** Any thread. */
+    public boolean hasLargeStore() {
+        return node.epochs().isLargeStore(storeBytes());
     }
 
     /** For calls of the state machine: one loop for each purpose, made at its first use. */

@@ -80,6 +80,11 @@ public interface EpochHost {
         return LargeStates.isLarge(savedBytes);
     }
 
+    /** Whether a durable store of this size is worth executing missed entries in place of a transfer. 0: no store. */
+    default boolean isLargeStore(long storeBytes) {
+        return storeBytes > 0 && isLarge(storeBytes);
+    }
+
     /** On how many threads the logs of the groups are opened. With 1, the starting thread opens them in order. */
     default int openingThreads() {
         return 1;

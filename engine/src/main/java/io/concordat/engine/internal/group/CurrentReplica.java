@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replica of a group's present epoch, for other threads. There is none at a new node before it has the state. The
- * frames of clients wait here while one replica replaces another. Thread-safe.
+ * The replica of a group's present epoch, for other threads. There is none at a new node before it has the state, or
+ * during an {@link EpochReplay}. The frames of clients wait here while one replica replaces another. Thread-safe.
  */
 public final class CurrentReplica {
     /** Frames beyond it go to the replica that has left, which refuses them. */
@@ -25,6 +25,10 @@ public final class CurrentReplica {
     private volatile @Nullable Replica replica;
     private volatile boolean switching;
     private volatile boolean diskFull;
+
+    /** What a retired replica has executed. The reported index must not fall. */
+    private volatile long retiredAt;
+
     private List<Consumer<Replica>> waiting = new ArrayList<>(); // under this
     private long waitingBytes; // under this
 
@@ -48,7 +52,7 @@ public final class CurrentReplica {
         if (now == null) {
             NoReplica.answer(client, frame, this::status);
         } else if (!switching || !waits(frame.length(), next -> next.clients().received(client, frame))) {
-            Objects.requireNonNull(replica).clients().received(client, frame);
+            Objects.requireNonNullElse(replica, now).clients().received(client, frame);
         }
     }
 
@@ -69,6 +73,13 @@ public final class CurrentReplica {
     /** The replica is about to leave its epoch. */
     void switching() {
         switching = replica != null;
+    }
+
+    /** {@code old} has left, and it may take long until the next replica starts. */
+    void retired(Replica old) {
+        retiredAt = old.applier.applied();
+        replica = null;
+        parts.roleChanged();
     }
 
     /** On the group's loop. */
@@ -100,6 +111,10 @@ public final class CurrentReplica {
     /** Without the state hash. */
     StatusReply status() {
         Replica now = replica;
-        return now == null ? NoReplica.status(parts.node, parts.name, parts.conditions.all()) : now.metrics();
+        return now == null
+                ? NoReplica.status(parts.node, parts.name, parts.conditions.all()).toBuilder()
+                        .setAppliedIndex(retiredAt)
+                        .build()
+                : now.metrics();
     }
 }

@@ -257,6 +257,11 @@ public final class LogContents {
         private final KeyValueStore bodies;
         private @Nullable LogTail previous;
 
+        /** The context of the entries up to {@link #epochEnd}. Finding it takes a step for each later epoch. */
+        private GroupContext agreedIn;
+
+        private long epochEnd = Long.MIN_VALUE;
+
         /** @param previous what the first entry must follow, or null to take the first entry as it comes */
         ChainWalk(LogSetup setup, @Nullable LogTail previous) {
             this.setup = setup;
@@ -264,6 +269,7 @@ public final class LogContents {
             this.limits = setup.limits();
             this.bodies = setup.disk().store();
             this.previous = previous;
+            this.agreedIn = context;
         }
 
         LogEntry next(Bytes key, Bytes value) throws StorageException {
@@ -299,7 +305,10 @@ public final class LogContents {
             if (entry.index() != before.index() + 1) {
                 throw new MalformedException("follows " + before.index() + ": records between them are missing");
             }
-            GroupContext agreedIn = setup.contextAt(entry.index());
+            if (entry.index() > epochEnd) {
+                agreedIn = setup.contextAt(entry.index());
+                epochEnd = setup.endOf(agreedIn.epoch());
+            }
             if (entry.term() < before.term()
                     && agreedIn.epoch() == setup.contextAt(before.index()).epoch()) {
                 throw new MalformedException("term " + entry.term() + " follows term " + before.term());

@@ -325,6 +325,13 @@ public final class RecordLog {
             return history == null ? context : history.context(history.epochAt(index));
         }
 
+        /** The last entry of {@code epoch}; {@link Long#MAX_VALUE} unless the log has left it. */
+        long endOf(long epoch) {
+            return history == null || epoch >= history.epoch()
+                    ? Long.MAX_VALUE
+                    : history.boundary(history.following(epoch)).index();
+        }
+
         int voters() {
             return history == null
                     ? genesis.members().size()

@@ -171,7 +171,8 @@ final class StatusReporter {
                 .setGroup(context.group().name())
                 .setProtocol(context.setup().protocol().name())
                 .setSnapshotIndex(snapshots.snapshotIndex())
-                .setFirstIndex(snapshots.firstIndex())
+                .setFirstIndex(Math.min(
+                        snapshots.firstIndex(), context.parts().keptEpochs.firstIndex()))
                 .setCpuSeconds(context.setup().facts().cpuSeconds())
                 .setTls(context.setup().facts().tls())
                 .setSigned(context.setup().signing())

@@ -88,6 +88,11 @@ public record Manifest(
     }
 
     /** What the protocol agrees on and marks in the log. */
+    /** The size of its durable store; 0 for none. */
+    public long storeBytes() {
+        return store == null ? 0 : store.bytes();
+    }
+
     public SnapshotMark mark() {
         return new SnapshotMark(id(), membership, clusterNanos);
     }

@@ -47,6 +47,7 @@ final class StoreFetch {
     private final Deque<Integer> sources;
     private final Consumer<@Nullable String> ended;
     private double patience = FIRST_PATIENCE_NANOS;
+    private double lateness;
     private long pinnedAt;
     private volatile @Nullable Attempt attempt;
 
@@ -133,6 +134,10 @@ final class StoreFetch {
         Attempt present = attempt;
         return (present == null ? 0 : present.written()) + " of " + pieces + " MiB of the durable store at "
                 + id.index();
+    }
+
+    StoreTransfer transfer() {
+        return new StoreTransfer(id.index(), agreed.bytes(), context.bytesPerSecond(), lateness, progress());
     }
 
     void abandon() {
@@ -287,6 +292,7 @@ final class StoreFetch {
         present.began += present.asked.isEmpty() ? now - present.lookedAt : 0;
         present.lookedAt = now;
         double allowed = STALLED_NANOS + (patience + pieceNanos) * (present.written() + 1);
+        lateness = (now - present.began) / allowed;
         if (!present.asked.isEmpty() && now - present.progressAt > STALLED_NANOS + pieceNanos) {
             giveUp(present, "it does not answer");
         } else if (!present.asked.isEmpty() && now - present.began > allowed && !sources.isEmpty()) {

@@ -15,7 +15,7 @@ record StoreSpool(SnapshotFolder folder, String prefix, String suffix) {
         return new StoreSpool(folder, "restored-" + index + "-", "");
     }
 
-    private String file(int piece) {
+    String file(int piece) {
         return prefix + piece + suffix;
     }
 
