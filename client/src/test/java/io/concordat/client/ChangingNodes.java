@@ -76,6 +76,9 @@ final class ChangingNodes {
     /** The digest that each administrator has approved. */
     final SortedMap<Bytes, Hash> approvals = new TreeMap<>();
 
+    /** The change that waits for approvals. */
+    Configuration pending;
+
     boolean losesChanges;
     boolean settles = true;
 
@@ -312,6 +315,8 @@ final class ChangingNodes {
                                 Configuration.decode(in.raw(in.remaining())).digest());
                         yield Bytes.EMPTY;
                     }
+                    case NodeOperations.APPROVED -> pending.encode();
+                    case NodeOperations.WITHDRAW -> Bytes.EMPTY;
                     case NodeOperations.APPROVALS -> new Approvals(approvals).encode();
                     case NodeOperations.CHANGES -> {
                         reply.setError(node.refusal).setMessage("its own reason");
