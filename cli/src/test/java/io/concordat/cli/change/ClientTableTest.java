@@ -77,7 +77,7 @@ class ClientTableTest {
     @ValueSource(
             strings = {
                 "\ufeff# keys\r\n\r\nshop\twrite:g:a#1,read:*:\tshop.txt\r\n\t\t\r\nnew none no name.txt\r\nold all\t",
-                "  old ALL # as before\rnew\u00a0None  no name.txt #later\rshop Read:*:,  write:g:a#1 ./shop.txt",
+                "  old ALL # as before\rnew\u00a0None  no name.txt #later\rshop Read:*: ,  write:g:a#1 ./shop.txt",
                 "Name\tRights\n\"# a, b\"\nshop\t\"write:g:a#1, read:*:\"\tshop.txt\nnew none \"no name.txt\"\nold all"
             })
     void everyWayOfSavingATableGivesTheSameDigest(String text) throws IOException {
