@@ -198,6 +198,24 @@ class DurableMachineTest {
     }
 
     @Test
+    void anOlderLogKeepsTheCheckpointThatItSharesWithTheRightOne() throws IOException {
+        run(client.commands(1, "a"));
+        Manifest shared = snapshot();
+        var endOfCopy = last;
+        run(client.commands(2, "b"));
+        run(client.commands(3, "c"));
+        group.freezeDurably();
+
+        last = endOfCopy;
+        restart(shared);
+        run(client.commands(2, "x"));
+        snapshot();
+        snapshots.prune(1, Set.of());
+
+        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "a", "ax", "abc");
+    }
+
+    @Test
     void theCheckpointOfAnInterruptedSnapshotGoesWithTheNextSnapshot() throws IOException {
         Manifest manifest = snapshot();
         run(client.commands(1, "a"));
