@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
  */
 final class ProofText {
     private static final Pattern ENCODED = Pattern.compile(
-            "(?im)^Content-(Type: *(text/html|multipart/)|Transfer-Encoding: *base64)|<(html|body|div|p|pre|br)[ />]");
-    private static final Pattern MARKUP = Pattern.compile("[<&]");
+            "(?im)^Content-(Type: *(text/html|multipart/)|Transfer-Encoding: *(base64|quoted-printable))"
+                    + "|<(html|body|div|p|pre|br)[ />]|&quot;");
+    private static final Pattern MARKUP = Pattern.compile("[<&=]");
 
     private ProofText() {}
 
@@ -22,7 +23,7 @@ final class ProofText {
         return ENCODED.matcher(text).find();
     }
 
-    /** A mail program may put tags and entities even inside a long value. */
+    /** A mail program may put tags, entities and escapes such as {@code =0A} even inside a long value. */
     static boolean hasMarkup(String object) {
         return MARKUP.matcher(object).find();
     }

@@ -210,6 +210,7 @@ class ProofsTest {
         Path file = saved("counter add html", 0);
         String text = Files.readString(file).strip() + "\n";
         String html = "Content-Type: text/html\n\n";
+        String printable = "Content-Transfer-Encoding: quoted-printable\n\n";
         String escaped = "<div>" + text.replace("\"", "&quot;") + "</div>\n";
 
         for (String mail : List.of(
@@ -217,6 +218,9 @@ class ProofsTest {
                 text + html + "<style>\np {margin:0}\n</style>\n",
                 html + text.replaceAll("\\p{XDigit}{30}", "$0<wbr>"),
                 escaped,
+                escaped.replace("div>", "span>"),
+                printable + text.strip() + "=0A=\n",
+                printable + text.replaceAll("\\p{XDigit}{30}", "$0=E2=80=8B") + html + escaped,
                 "Content-Transfer-Encoding: base64\n\n"
                         + Base64.getMimeEncoder().encodeToString(Files.readAllBytes(file)))) {
             Files.writeString(file, mail);
