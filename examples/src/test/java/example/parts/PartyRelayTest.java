@@ -203,6 +203,24 @@ class PartyRelayTest {
     }
 
     @Test
+    void aRelayThatWouldReadOnePartyAndAcknowledgeAnotherDoesNotStart() throws Exception {
+        var mail = as("e.shop");
+        mail.call(new Tell("e", 1)).get();
+        mail.call(new Tell("f", 1)).get();
+
+        assertThatThrownBy(() -> OutboxRelay.startForParty(
+                        mail, new Unsent("f"), through -> new Seen("e", through), this::receive))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("Unsent[party=f]", "Seen[party=e", "pass the same value to both");
+
+        Subscription relay = Mail.relay(mail, "e", this::receive);
+        try (relay) {
+            awaitEmpty(mail, "e");
+        }
+        assertThat(received).containsExactly("1 for e");
+    }
+
+    @Test
     void aKeyThatLosesItsRightsEndsTheRelayWithTheReason() throws Exception {
         Subscription relay = Mail.relay(as("c.shop"), "c", this::receive);
         as("a.shop").call(new Tell("c", 1)).get();
