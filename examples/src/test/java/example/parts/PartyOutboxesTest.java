@@ -71,6 +71,21 @@ class PartyOutboxesTest {
     }
 
     @Test
+    void oneAcknowledgementRemovesAWholePageButNoMore() {
+        OpenOutboxes opened = OpenOutboxes.madeBy(() -> open(Codec.UTF8));
+        for (int i = 0; i < 1_500; i++) {
+            outboxes.add("a", "m", calls);
+        }
+        assertThat(outboxes.unsent("a")).hasSize(1_024);
+
+        acknowledge("a", Long.MAX_VALUE);
+        assertThat(opened.metrics()).isEqualTo(gauges(1_025, 476));
+
+        acknowledge("a", Long.MAX_VALUE);
+        assertThat(outboxes.waiting("a")).isZero();
+    }
+
+    @Test
     void onlyThePartyItselfCanAcknowledge() {
         outboxes.add("a", "for a", calls);
         outboxes.add("b", "for b", calls);

@@ -5,7 +5,7 @@ import java.util.Objects;
 
 /** The sizes of messages and pages in both kinds of outbox. They decide results, so no release may change them. */
 final class OutboxLimits {
-    private static final int PAGE_MESSAGES = 1_024;
+    static final int PAGE_MESSAGES = 1_024;
 
     /**
      * A page must fit into a reply even with the smallest frames that a cluster can have. This is also the limit of one

@@ -69,11 +69,11 @@ public final class PartyQueues {
     }
 
     /** Never grows the state, so a full state accepts it. */
-    public void remove(String party, long through) {
+    public void remove(String party, long through, int most) {
         long[] count = {0};
         long[] newest = {0};
         messages.scan(rangeOf(party), (key, message) -> {
-            if (PartyMessageKey.numberIn(key) > through) {
+            if (PartyMessageKey.numberIn(key) > through || count[0] == most) {
                 if (count[0] > 0) {
                     heads.put(PartyMessageKey.serialIn(key), Bytes.EMPTY);
                 }
