@@ -15,6 +15,7 @@ import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.engine.conformance.DrivenLoop;
 import io.concordat.engine.disk.InMemoryFolder;
 import io.concordat.engine.internal.execution.UserMachine.ApplyFailedException;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
@@ -213,6 +214,25 @@ class DurableMachineTest {
         snapshots.prune(1, Set.of());
 
         assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "a", "ax", "abc");
+    }
+
+    @Test
+    void stoppingAnOlderLogKeepsTheCheckpointsOfTheRightOne() throws IOException {
+        Manifest shared = snapshot();
+        var endOfCopy = last;
+        run(client.commands(1, "a"));
+        group.freezeDurably();
+
+        last = endOfCopy;
+        restart(shared);
+        run(client.commands(1, "x"));
+        run(client.commands(2, "y"));
+        DrivenLoop loop = new DrivenLoop();
+        new SnapshotWriter(snapshots, Runnable::run, loop, loop, Settings.NONE, event -> {})
+                .save(group.freezeDurably(), new Metadata(1, last.hash(), TestGroup.GENESIS, Pace.NONE));
+        snapshots.sweep();
+
+        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "", "a", "xy");
     }
 
     @Test
