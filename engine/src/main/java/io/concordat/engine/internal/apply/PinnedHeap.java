@@ -38,7 +38,9 @@ final class PinnedHeap {
     /** Returns the index up to which views must be closed, or -1 if all fit. Call it after each batch. */
     long evictThrough(GroupMachine machine, Supplier<List<ReaderView>> oldestFirst) {
         long bound = bound(machine);
-        if (machine.overwrittenBytes() - overwrittenBefore <= Math.max(bound - measured, bound / STEPS)) {
+        // New keys overwrite little, but lower the bound.
+        if (measured <= bound
+                && machine.overwrittenBytes() - overwrittenBefore <= Math.max(bound - measured, bound / STEPS)) {
             return -1;
         }
         reset(machine);

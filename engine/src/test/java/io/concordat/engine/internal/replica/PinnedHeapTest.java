@@ -52,6 +52,21 @@ class PinnedHeapTest {
     }
 
     @Test
+    void aStateThatGrowsTakesItsRoomBack() {
+        write(24, 0);
+        group.ask(1, "k");
+        // The view is measured during these rounds, and its 3 MiB fit.
+        write(24, 1);
+        write(24, 2);
+        write(8, 3);
+        assertThat(group.answers()).isEmpty();
+
+        IntStream.range(0, 36).forEach(key -> group.run("new" + key + "=" + PADDING));
+
+        assertThat(group.answers()).containsExactly("BUSY");
+    }
+
+    @Test
     void overwritingHotKeysEndsNoQuery() {
         write(32, 0);
         for (int round = 0; round < 100; round++) {
