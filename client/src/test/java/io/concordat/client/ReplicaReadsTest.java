@@ -84,6 +84,16 @@ class ReplicaReadsTest {
     }
 
     @Test
+    void aRefusedReadWithAShortTimeoutStillReachesTheLeader() throws MalformedException {
+        run(500);
+        CompletableFuture<Outcome> hurried = nodes.client().query(Bytes.utf8("q"), NAMED, Duration.ofMillis(150));
+        run(80);
+        answerLast("BUSY");
+
+        assertThat(hurried).isCompletedWithValue(reply("read at the leader"));
+    }
+
+    @Test
     void afterAChangeItBeginsAgainAtTheSameNode() throws MalformedException {
         run(1_500);
         answerLast("LEADERSHIP_LOST");

@@ -62,6 +62,7 @@ final class QueryRules {
 
     /** Asks the executing instance. Commands wait meanwhile, so only this time limits the number of waiting reads. */
     void answerHere(Read query, GroupMachine machine) {
+        query.stopsWaiting();
         long began = clock.monotonicNanos();
         Frame reply = replyTo(
                 query, machine.appliedIndex(), () -> machine.query(query.from().clientKey(), query.query()));

@@ -2,11 +2,16 @@ package io.concordat.engine.internal.intake;
 
 import io.concordat.engine.internal.intake.Backpressure.ClientShare;
 import io.concordat.transport.Transport.ClientConnection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A client's connection to one replica, as its queries see it. Thread-safe. */
 public final class Caller {
     final ClientConnection connection;
     final ClientShare share;
+    /** The reads that {@link LateReads} watches, by id. */
+    final Map<Long, PendingReads.Read> notBegun = new ConcurrentSkipListMap<>();
+
     private volatile boolean gone;
 
     public Caller(ClientConnection connection, ClientShare share) {

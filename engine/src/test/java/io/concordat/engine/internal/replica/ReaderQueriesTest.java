@@ -9,6 +9,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.context.Outvoted;
 import io.concordat.engine.internal.execution.FaultyKeyedStore;
+import io.concordat.engine.internal.intake.LateReads;
 import io.concordat.engine.internal.store.StoreState;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.internal.Logs;
@@ -220,6 +221,23 @@ class ReaderQueriesTest {
 
         assertThat(answersAfter("k")).containsExactly("none", "INTERNAL");
         assertThat(group.client.answers().get(1).getMessage()).contains("share a map");
+    }
+
+    @Test
+    void onlyAQueryThatHasNotBegunIsReportedAsLate() {
+        List<Long> reported = new ArrayList<>();
+        LateReads late = new LateReads(
+                group.callerOf(group.client), group.parts.loop, group.stage.clock(), read -> reported.add(read.id()));
+        group.admitted = late::add;
+        during("long", state -> group.stage.advance(Duration.ofSeconds(6)));
+        group.timeout = Duration.ofMillis(10_200);
+        group.ask(1, "long");
+        group.ask(2, "k");
+        late.watch();
+        group.runReaders();
+
+        assertThat(reported).containsExactly(2L);
+        assertThat(group.answers()).containsExactly("BUSY", "none");
     }
 
     @Test

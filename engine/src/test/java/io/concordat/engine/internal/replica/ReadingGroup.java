@@ -55,6 +55,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -79,6 +80,7 @@ final class ReadingGroup {
     /** Runs at the beginning of the calls of the executing instance. */
     Runnable inExecuting = () -> {};
 
+    Consumer<PendingReads.Read> admitted = read -> {};
     Duration timeout = TIMEOUT;
     long clusterNanos;
     final Backpressure backpressure = new Backpressure(Limits.DEFAULTS, new Budget(1 << 20), new GroupCounters());
@@ -230,15 +232,15 @@ final class ReadingGroup {
 
     void ask(FakeClient from, long id, String query) {
         long now = stage.clock().monotonicNanos();
-        applier.read(
-                last.index(),
-                List.of(new PendingReads.Read(
-                        callerOf(from),
-                        id,
-                        Bytes.EMPTY,
-                        Bytes.utf8(query),
-                        now + timeout.toNanos() / 2,
-                        now + timeout.toNanos())));
+        PendingReads.Read read = new PendingReads.Read(
+                callerOf(from),
+                id,
+                Bytes.EMPTY,
+                Bytes.utf8(query),
+                now + timeout.toNanos() / 2,
+                now + timeout.toNanos());
+        admitted.accept(read);
+        applier.read(last.index(), List.of(read));
         stage.settle();
     }
 
