@@ -56,7 +56,8 @@ public interface Group {
     /**
      * The same group, with queries answered by {@code node}, which stay linearizable. With 0 the leader answers, or the
      * program's own member if that is a learner, or a Raft follower that is up to date and no slower. The group answers
-     * instead if {@code node} is down or refuses, or has been silent for half of the call's time.
+     * instead if {@code node} is down or refuses, has not begun the query after half of the call's time, or has been
+     * silent or unready for half of the remaining time. Otherwise a long query stays there.
      *
      * <p>A learner serves as a read replica, under both protocols. It also feeds {@link #listen}, and answers a remote
      * client's {@link #queryStale}. Under PBFT the caller trusts that one
