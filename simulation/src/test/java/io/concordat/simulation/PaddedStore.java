@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** A durable store of any size that costs no memory: a count of commands, followed by zeros. */
 final class PaddedStore implements DurableStore {
@@ -37,6 +38,7 @@ final class PaddedStore implements DurableStore {
 
     boolean refusesCheckpoints;
     Runnable beforeCommand = () -> {};
+    Consumer<String> afterCheckpoint = name -> {};
 
     PaddedStore(long size) {
         this.size = size;
@@ -79,6 +81,7 @@ final class PaddedStore implements DurableStore {
             throw new IOException("no space left");
         }
         saved.put(checkpoint, count);
+        afterCheckpoint.accept(checkpoint);
     }
 
     @Override

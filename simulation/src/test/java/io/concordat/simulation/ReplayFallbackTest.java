@@ -27,6 +27,33 @@ class ReplayFallbackTest {
         cluster.endsAfterTransfers(away, 1);
     }
 
+    /** Its files would otherwise keep deleted values. */
+    @Test
+    void aDamagedBaseIsRemovedWithoutARestart() {
+        ChangingStores cluster = new ChangingStores("raft");
+        SimulatedNode away = cluster.leave();
+        cluster.change(2);
+        String ofBase = "000" + cluster.script.cluster.decisions.boundary(0, 3).index() + "-";
+        PaddedStore store = cluster.storeOf(away);
+        store.afterCheckpoint = name -> {
+            if (name.contains(ofBase)) {
+                store.delete(name);
+            }
+        };
+        cluster.script.until("the others have removed that base", () -> {
+            cluster.write(10);
+            return cluster.others(away).stream()
+                    .flatMap(node -> node.disk.folder(0).list().stream())
+                    .noneMatch(file -> file.contains(ofBase));
+        });
+        away.start();
+        cluster.awaitRemark(away, "its base is damaged");
+        cluster.awaitRunning(away);
+        cluster.write(30);
+        assertThat(away.disk.folder(0).list()).noneMatch(file -> file.contains(ofBase));
+        cluster.endsAfterTransfers(away, 1);
+    }
+
     @Test
     void aNewRevisionRestartsTheTransfer() {
         ChangingStores cluster = new ChangingStores("raft", Revisions.NEWEST - 1, plan -> {});

@@ -179,7 +179,7 @@ public final class ReplayCheck {
 
     private boolean intact(Manifest state) {
         try {
-            return LoadedSnapshot.keepIfIntact(context.store(), state);
+            return LoadedSnapshot.keepOrCondemn(context.store(), state);
         } catch (IOException e) {
             LOG.error(
                     "group {}: the saved state cannot be read: {}",

@@ -27,7 +27,7 @@ final class FirstSnapshot {
     static EntrySnapshot write(SnapshotStore store, EpochHistory first) throws IOException {
         LogTail boundary = first.boundary(first.epoch());
         Manifest base = store.base(boundary);
-        if (base == null || !LoadedSnapshot.keepIfIntact(store, base)) {
+        if (base == null || !LoadedSnapshot.keepOrCondemn(store, base)) {
             Membership before = first.roster(first.epoch() - 1).membership(first.epoch() - 1);
             FrozenGroup empty = Restoration.ofNewGroup(first, Objects.requireNonNull(first.configuration()));
             base = SnapshotWriter.writeNow(store, empty, new WriteJob.Metadata(0, boundary.hash(), before, Pace.NONE));

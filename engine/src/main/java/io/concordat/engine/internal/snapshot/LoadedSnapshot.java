@@ -67,7 +67,14 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         }
     }
 
-    /** Returns false, and takes the snapshot out of use, if it is damaged. */
+    /** As {@link #keepIfIntact}, once the node has started: the files of a damaged snapshot go with the old ones. */
+    public static boolean keepOrCondemn(SnapshotStore store, Manifest manifest) throws IOException {
+        boolean intact = keepIfIntact(store, manifest);
+        store.condemnPassedOver();
+        return intact;
+    }
+
+    /** For a start. Returns false if the snapshot is damaged, and then takes it out of use, but keeps its files. */
     public static boolean keepIfIntact(SnapshotStore store, Manifest manifest) throws IOException {
         try {
             verify(store, manifest);

@@ -87,12 +87,12 @@ public record Manifest(
         return new SnapshotId(index, term, hash, root(), Hash.of(encode()), bytes(), chunks.size());
     }
 
-    /** What the protocol agrees on and marks in the log. */
     /** The size of its durable store; 0 for none. */
     public long storeBytes() {
         return store == null ? 0 : store.bytes();
     }
 
+    /** What the protocol agrees on and marks in the log. */
     public SnapshotMark mark() {
         return new SnapshotMark(id(), membership, clusterNanos);
     }
