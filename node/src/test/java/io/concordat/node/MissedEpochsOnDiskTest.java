@@ -67,7 +67,7 @@ class MissedEpochsOnDiskTest {
         }
     }
 
-    /** An upgrade needs every voter, so a learner misses it. Each of its starts keeps the entries for another 30 s. */
+    /** An upgrade needs every voter, so a learner misses it. The entries wait 30 s for its first return. */
     @Test
     void neitherABlockedNorAFailingNorAMissingMachineHoldsTheMember() throws Exception {
         try (TestCluster cluster = TestCluster.raft(1)

@@ -80,6 +80,21 @@ class KeptEpochsTest {
     }
 
     @Test
+    void aNewMemberMayTakeLongToRestartDuringItsReplay() {
+        ChangingStores cluster = new ChangingStores("raft");
+        SimulatedNode added = cluster.join();
+        cluster.write(10);
+        cluster.change(2);
+        PaddedStore store = cluster.storeOf(added);
+        cluster.script.until("the replay begins", () -> store.executions > 0);
+        added.crash();
+        cluster.script.pass(45_000);
+        assertHeld(cluster, added, true);
+        added.start();
+        cluster.endsAfterTransfers(added, 1);
+    }
+
+    @Test
     void aVolumeThatRunsLowFreesThem() {
         ChangingStores cluster = new ChangingStores("raft");
         SimulatedNode away = cluster.leave();

@@ -21,6 +21,9 @@ public final class KeptEpochs {
     private static final long NONE = Long.MAX_VALUE;
     private static final int SAMPLES_PER_BUDGET = 16;
 
+    /** A member that executes missed epochs may restart, which must not cost it the store that it has fetched. */
+    private static final long RESTART_NANOS = 600_000_000_000L;
+
     private final GroupParts parts;
     private final LogSizes sizes;
 
@@ -44,9 +47,17 @@ public final class KeptEpochs {
 
     private long neededAfter;
 
-    private record Request(long after, long at) {
+    /** The last index of the ended epochs. */
+    private long boundary;
+
+    /** {@code boundary}: as it was at the time of the request. */
+    private record Request(long after, long boundary, long at) {
+        boolean isForEndedEpoch() {
+            return after < boundary;
+        }
+
         boolean hasExpired(long now) {
-            return now - at > SnapshotServer.PINNED_NANOS;
+            return now - at > (isForEndedEpoch() ? RESTART_NANOS : SnapshotServer.PINNED_NANOS);
         }
     }
 
@@ -55,7 +66,7 @@ public final class KeptEpochs {
         this.sizes = opened.held().sizes();
         this.heldAfter = opened.held().after();
         this.logAfter = opened.log().boundary().index();
-        this.atStart = new Request(heldAfter, parts.node.now());
+        this.atStart = new Request(heldAfter, 0, parts.node.now());
         this.inheritedBytes = holdsAny() ? sizes.bytesAfter(heldAfter) : -1;
         this.neededAfter = holdsAny() ? heldAfter : NONE;
     }
@@ -69,11 +80,15 @@ public final class KeptEpochs {
 
     public void reported(int member, long executed) {
         positions.merge(member, Math.max(executed, atStart.after()), Math::max);
+        Request request = requests.get(member);
+        if (request != null && request.isForEndedEpoch() && executed > request.boundary()) {
+            requests.remove(member);
+        }
     }
 
     public void asked(int member, long after) {
         if (after >= heldAfter) {
-            requests.put(member, new Request(after, parts.node.now()));
+            requests.put(member, new Request(after, boundary, parts.node.now()));
         }
     }
 
@@ -114,9 +129,9 @@ public final class KeptEpochs {
     /** Frees the epochs that no member needs within its budget. Call it regularly, but not while the log enters one. */
     public void review(EpochHistory entered) {
         Configuration charter = entered.configuration();
-        long boundary = entered.boundary(entered.epoch()).index();
+        boundary = entered.boundary(entered.epoch()).index();
         neededAfter = charter != null && heldAfter < boundary && parts.hasLargeStore()
-                ? oldestNeed(entered.roster(), boundary, LogBudget.of(parts, charter.settings()))
+                ? oldestNeed(entered.roster(), LogBudget.of(parts, charter.settings()))
                 : NONE;
         // Whole epochs only, because a member that restarts asks for the entries of its epoch again.
         long upTo = neededAfter >= logAfter
@@ -128,7 +143,7 @@ public final class KeptEpochs {
         }
     }
 
-    private long oldestNeed(Roster roster, long boundary, LogBudget budget) {
+    private long oldestNeed(Roster roster, LogBudget budget) {
         long now = parts.node.now();
         requests.values().removeIf(request -> request.hasExpired(now));
         long needed = NONE;
