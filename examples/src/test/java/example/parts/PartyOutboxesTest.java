@@ -136,6 +136,7 @@ class PartyOutboxesTest {
             outboxes.add("a", "x".repeat(i <= 1_100 ? 1 : 128 << 10), calls);
         }
         assertThat(outboxes.unsent("a")).hasSize(1_024);
+        acknowledge("a", 1_024);
         acknowledge("a", 1_100);
         assertThat(outboxes.unsent("a")).containsOnlyKeys(1_101L);
         assertThat(outboxes.add("p".repeat(255), "", calls)).isEqualTo(1);
