@@ -17,13 +17,13 @@ import java.util.function.Consumer;
 public final class LateReads {
     private static final long CHECK_NANOS = 20_000_000;
 
-    private final Caller caller;
+    private final QueryCaller caller;
     private final Loop loop;
     private final Clock clock;
     private final Consumer<Read> report;
     private final AtomicBoolean watching = new AtomicBoolean();
 
-    public LateReads(Caller caller, Loop loop, Clock clock, Consumer<Read> report) {
+    public LateReads(QueryCaller caller, Loop loop, Clock clock, Consumer<Read> report) {
         this.caller = caller;
         this.loop = loop;
         this.clock = clock;

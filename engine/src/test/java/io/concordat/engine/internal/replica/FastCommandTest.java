@@ -29,10 +29,10 @@ import io.concordat.engine.internal.context.SharedByGroups;
 import io.concordat.engine.internal.epoch.FixedEpoch;
 import io.concordat.engine.internal.host.GroupOpener;
 import io.concordat.engine.internal.intake.Backpressure;
-import io.concordat.engine.internal.intake.Caller;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.Routes;
 import io.concordat.engine.internal.intake.PendingReads;
+import io.concordat.engine.internal.intake.QueryCaller;
 import io.concordat.engine.internal.peers.PeerTraffic;
 import io.concordat.error.StartRefused;
 import io.concordat.protocol.Effect;
@@ -219,7 +219,7 @@ class FastCommandTest {
             applier.read(
                     index + 1,
                     List.of(new PendingReads.Read(
-                            new Caller(client, share),
+                            new QueryCaller(client, share),
                             id,
                             Bytes.EMPTY,
                             Bytes.utf8(query),

@@ -36,12 +36,12 @@ import io.concordat.engine.internal.epoch.FixedEpoch;
 import io.concordat.engine.internal.execution.FaultyKeyedStore;
 import io.concordat.engine.internal.host.GroupOpener;
 import io.concordat.engine.internal.intake.Backpressure;
-import io.concordat.engine.internal.intake.Caller;
 import io.concordat.engine.internal.intake.OrderedQuery;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.Routes;
 import io.concordat.engine.internal.intake.PendingBundles.SessionKey;
 import io.concordat.engine.internal.intake.PendingReads;
+import io.concordat.engine.internal.intake.QueryCaller;
 import io.concordat.engine.internal.peers.PeerTraffic;
 import io.concordat.error.StartRefused;
 import io.concordat.runtime.Budget;
@@ -87,7 +87,7 @@ final class ReadingGroup {
     private LogEntry last = LogChain.genesis(ContractNode.MAIN, ContractNode.GENESIS);
     private long commands;
     private final Routes routes = new Routes(Limits.DEFAULTS);
-    private final Map<FakeClient, Caller> callers = new HashMap<>();
+    private final Map<FakeClient, QueryCaller> callers = new HashMap<>();
 
     /** A command is "key=value", with a request id if it begins with '#'. A query is a key. */
     @ConcurrentReads
@@ -244,8 +244,8 @@ final class ReadingGroup {
         stage.settle();
     }
 
-    Caller callerOf(FakeClient from) {
-        return callers.computeIfAbsent(from, same -> new Caller(from, backpressure.enter(from.clientKey())));
+    QueryCaller callerOf(FakeClient from) {
+        return callers.computeIfAbsent(from, same -> new QueryCaller(from, backpressure.enter(from.clientKey())));
     }
 
     /** Gives a query of {@link #client} the next slot. Copies have the same {@code id}. */

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A client's connection to one replica, as its queries see it. Thread-safe. */
-public final class Caller {
+public final class QueryCaller {
     final ClientConnection connection;
     final ClientShare share;
     /** The reads that {@link LateReads} watches, by id. */
@@ -14,7 +14,7 @@ public final class Caller {
 
     private volatile boolean gone;
 
-    public Caller(ClientConnection connection, ClientShare share) {
+    public QueryCaller(ClientConnection connection, ClientShare share) {
         this.connection = connection;
         this.share = share;
     }
