@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member with a large store executes the epochs that it has missed. */
@@ -171,6 +172,21 @@ class ReplayedEpochsTest {
         assertThat(atEntry.get(0)).isGreaterThanOrEqualTo(applied);
         assertThat(cluster.storeOf(away).setbacks).isZero();
         assertThat(cluster.storeOf(away).executions).isEqualTo(cluster.storeOf(away).count);
+    }
+
+    /** Its links stay open. Sources that are silent for longer than a broken link lasts must not hold it. */
+    @ParameterizedTest
+    @CsvSource({"25000, 0", "60000, 1"})
+    void aShortOutageDuringTheReplayCostsNoTransfer(int silentMillis, int transfers) {
+        ChangingStores cluster = new ChangingStores("raft");
+        SimulatedNode away = cluster.leave();
+        cluster.change(3);
+        away.start();
+        cluster.awaitRemark(away, "the missed entries");
+        cluster.script.isolate(away, true);
+        cluster.script.pass(silentMillis);
+        cluster.script.isolate(away, false);
+        cluster.endsAfterTransfers(away, transfers);
     }
 
     @Test

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches the entries of ended epochs, one epoch at a time. Only a whole chain can be checked, so all its entries come
- * from one source. Each connected member gets one attempt for each epoch. Confined to the group's loop.
+ * from one source. Each connected member gets one attempt for each epoch, unless all are silent. Confined to the
+ * group's loop.
  */
 public final class EpochFetch {
     private static final long REPEAT_NANOS = 250_000_000;
@@ -25,6 +26,11 @@ public final class EpochFetch {
 
     /** A refusal names no request, so it may be meant for an earlier one, or for the old replica. */
     private static final int REFUSALS = 3;
+
+    /** For so long a broken link may still count as connected. */
+    private static final long OUTAGE_NANOS = 30_000_000_000L;
+
+    private static final String SILENT = "is silent or too slow";
 
     private final EpochLinks links;
     private final SnapshotStore store;
@@ -41,6 +47,7 @@ public final class EpochFetch {
     private final Map<Integer, Long> spentNanos = new TreeMap<>();
 
     private @Nullable Attempt attempt;
+    private @Nullable Long allSilentAt;
 
     /** The entries after {@code from}, up to {@code end}, unless they exceed {@code mostBytes}. */
     public record Wanted(LogTail from, Handover end, long mostBytes, int batchBytes, SnapshotFetch.Context context) {
@@ -92,6 +99,7 @@ public final class EpochFetch {
         if (links.connected().isEmpty()) {
             reset(); // no source is to blame, and a transfer would have none either
         } else if (present == null) {
+            excuseOutage(wanted.now());
             attempt = new Attempt(nextSource(), wanted);
             proceed(attempt);
         } else if (!present.appending && present.chain.isProved()) {
@@ -100,12 +108,23 @@ public final class EpochFetch {
         } else if (!present.appending) {
             boolean inTransit = wanted.context().inTransit().test(present.source);
             if (present.deadline.hasPassed(wanted.now(), inTransit)) {
-                giveUp(present, "is silent or too slow");
+                giveUp(present, SILENT);
             } else if (!inTransit && wanted.now() - present.askedAt > REPEAT_NANOS) {
                 proceed(present);
             }
         }
         return null;
+    }
+
+    /** If all sources are silent, this member is probably cut off, and that must not cost it its store. */
+    private void excuseOutage(long now) {
+        if (links.connected().stream()
+                .allMatch(node -> failures.getOrDefault(node, "").endsWith(SILENT))) {
+            allSilentAt = allSilentAt == null ? now : allSilentAt;
+            if (now - allSilentAt < OUTAGE_NANOS) {
+                failures.clear();
+            }
+        }
     }
 
     private int nextSource() throws IOException {
@@ -205,5 +224,6 @@ public final class EpochFetch {
     public void reset() {
         endAttempt();
         failures.clear();
+        allSilentAt = null;
     }
 }
