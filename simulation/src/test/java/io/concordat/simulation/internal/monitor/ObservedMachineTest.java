@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +78,8 @@ class ObservedMachineTest {
                 1,
                 boolean.class,
                 true,
+                Optional.class,
+                Optional.empty(),
                 Access.class,
                 Access.READ_ALL,
                 Query.class,
