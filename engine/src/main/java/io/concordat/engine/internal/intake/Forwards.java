@@ -43,7 +43,7 @@ final class Forwards {
         if (!room) {
             return null;
         }
-        Arrival arrival = new Arrival(new OwnConnection(name), bundle, share.pending, Arrival.NEVER, () -> {});
+        Arrival arrival = new Arrival(new OwnConnection(name), bundle, share.pending, RequestDeadlines.NEVER, () -> {});
         Entry entry = new Entry(arrival, share.pending, now, true);
         copies.computeIfAbsent(bundle.digest(), digest -> new ArrayList<>(1)).add(entry);
         return entry;

@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.intake;
 
-import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingReads.Read;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
@@ -31,7 +30,7 @@ public final class LateReads {
     }
 
     public void add(Read read) {
-        if (read.deadline() != Arrival.NEVER) {
+        if (read.deadline() != RequestDeadlines.NEVER) {
             caller.notBegun.put(read.id(), read);
         }
     }

@@ -103,8 +103,8 @@ class KeyFairnessTest {
 
     private Entry send(String client, int commands) {
         Bundle bundle = bundle(client, commands);
-        Entry entry =
-                pending.admit(new Arrival(new OwnConnection(key(client)), bundle, budget, Arrival.NEVER, () -> {}), 0);
+        Entry entry = pending.admit(
+                new Arrival(new OwnConnection(key(client)), bundle, budget, RequestDeadlines.NEVER, () -> {}), 0);
         queue.add(entry);
         return entry;
     }

@@ -29,10 +29,10 @@ import io.concordat.engine.internal.context.SharedByGroups;
 import io.concordat.engine.internal.epoch.FixedEpoch;
 import io.concordat.engine.internal.host.GroupOpener;
 import io.concordat.engine.internal.intake.Backpressure;
-import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.Routes;
 import io.concordat.engine.internal.intake.PendingReads;
 import io.concordat.engine.internal.intake.QueryCaller;
+import io.concordat.engine.internal.intake.RequestDeadlines;
 import io.concordat.engine.internal.peers.PeerTraffic;
 import io.concordat.error.StartRefused;
 import io.concordat.protocol.Effect;
@@ -223,7 +223,7 @@ class FastCommandTest {
                             id,
                             Bytes.EMPTY,
                             Bytes.utf8(query),
-                            Arrival.NEVER,
+                            RequestDeadlines.NEVER,
                             Long.MAX_VALUE)));
         }
         loop.runAll();

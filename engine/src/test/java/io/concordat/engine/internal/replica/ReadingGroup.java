@@ -42,6 +42,7 @@ import io.concordat.engine.internal.intake.PendingBundles.Routes;
 import io.concordat.engine.internal.intake.PendingBundles.SessionKey;
 import io.concordat.engine.internal.intake.PendingReads;
 import io.concordat.engine.internal.intake.QueryCaller;
+import io.concordat.engine.internal.intake.RequestDeadlines;
 import io.concordat.engine.internal.peers.PeerTraffic;
 import io.concordat.error.StartRefused;
 import io.concordat.runtime.Budget;
@@ -252,7 +253,7 @@ final class ReadingGroup {
     void order(long id, String query) {
         Bundle bundle = orderedQuery(id, query);
         OrderedQuery awaited = new OrderedQuery(callerOf(client), stage.clock().monotonicNanos() + timeout.toNanos());
-        routes.put(SessionKey.of(bundle), new Arrival(client, bundle, null, Arrival.NEVER, () -> {}, awaited));
+        routes.put(SessionKey.of(bundle), new Arrival(client, bundle, null, RequestDeadlines.NEVER, () -> {}, awaited));
         commit(bundle);
         routes.remove(SessionKey.of(bundle), client);
     }
