@@ -134,11 +134,9 @@ record Plan(
         return warmUps / 4;
     }
 
-    /** In the suite large, PostgreSQL needs only a short warm-up, and a long one would fill the state in the heap. */
+    /** A long warm-up would fill the state of the system in the heap. */
     boolean warmsUp(Contender system, Point point, int pass) {
-        return suite == Suite.LARGE && (system == Contender.POSTGRES || system == Contender.HEAP)
-                ? pass <= shortWarmUps()
-                : system.isMeasuredAt(point);
+        return system == Contender.HEAP ? pass <= shortWarmUps() : system.isMeasuredAt(point);
     }
 
     /** A few hundred calls a second warm nothing up. */
