@@ -72,6 +72,7 @@ final class EpochCatchUp {
         HostRuntime runtime = parts.node.setup().runtime();
         Settings agreed = Objects.requireNonNull(known.configuration()).settings();
         return new SnapshotFetch.Context(
+                parts.name,
                 runtime.clock(),
                 runtime.pool(),
                 parts.loop,

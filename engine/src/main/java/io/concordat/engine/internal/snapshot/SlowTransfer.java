@@ -17,11 +17,13 @@ final class SlowTransfer {
     /** How often each cause was seen since the last line. */
     private final Map<String, Integer> causes = new TreeMap<>();
 
+    private final String group;
     private long since;
     private long pause = FIRST_PAUSE_NANOS;
     private long bytes;
 
-    SlowTransfer(long now) {
+    SlowTransfer(String group, long now) {
+        this.group = group;
         this.since = now;
     }
 
@@ -55,7 +57,8 @@ final class SlowTransfer {
             return;
         }
         LOG.info(
-                "{} have arrived, lately at {} KiB/s: {}",
+                "group {}: {} have arrived, lately at {} KiB/s: {}",
+                group,
                 progress.get(),
                 bytes * 1_000 / millis / 1_024,
                 Collections.max(causes.entrySet(), Map.Entry.comparingByValue()).getKey());

@@ -56,7 +56,7 @@ final class StoreFetch {
         final StoreSpool spool = store.newSpool();
         final Runnable hasTurn = () -> post(this, () -> pump(this));
         final TransitClock link = new TransitClock();
-        SlowTransfer slowness = new SlowTransfer(now());
+        SlowTransfer slowness = new SlowTransfer(context.group(), now());
         /** When each unanswered request was sent, on the clock of the link like all times but {@code mayAskAt}. */
         final TreeMap<Integer, Long> asked = new TreeMap<>();
         /** Requested and not written yet. */
@@ -158,7 +158,12 @@ final class StoreFetch {
             ended.accept(otherwise);
             return;
         }
-        LOG.info("fetching the durable store at {} from node {}: {} bytes", id.index(), node, agreed.bytes());
+        LOG.info(
+                "group {}: fetching the durable store at {} from node {}: {} bytes",
+                context.group(),
+                id.index(),
+                node,
+                agreed.bytes());
         Attempt next = new Attempt(node);
         attempt = next;
         look(next);
@@ -166,7 +171,7 @@ final class StoreFetch {
 
     private void giveUp(Attempt failed, String why) {
         String reason = "the durable store at " + id.index() + " was not taken from node " + failed.node + ": " + why;
-        LOG.warn(reason);
+        LOG.warn("group {}: {}", context.group(), reason);
         askNext(reason);
     }
 
@@ -208,7 +213,8 @@ final class StoreFetch {
         if (!present.diskFailed) {
             present.diskFailed = true;
             LOG.warn(
-                    "the transfer of the durable store pauses after {}, until the disk accepts writes again: {}",
+                    "group {}: the transfer of the durable store pauses after {}, until the disk accepts writes again: {}",
+                    context.group(),
                     progress(),
                     failure);
         }
@@ -259,7 +265,7 @@ final class StoreFetch {
         StoreCheckpoints checkpoints = store.checkpoints();
         PieceStream content = present.spool.stream(agreed.bytes(), true, () -> present.over() || checkpoints.stopped());
         present.importing = content;
-        present.slowness = new SlowTransfer(now());
+        present.slowness = new SlowTransfer(context.group(), now());
         Work receive = () -> checkpoints.receive(id.index(), agreed, content);
         work(present, store.importer(), receive, failure -> {
             if (failure != null) {
@@ -284,7 +290,8 @@ final class StoreFetch {
             present.slowness.look(now(), cause, this::progress);
         } else if (present.slowness.lineIsDue(now())) {
             LOG.info(
-                    "the durable store at {} has arrived, and {} of its {} MiB are imported",
+                    "group {}: the durable store at {} has arrived, and {} of its {} MiB are imported",
+                    context.group(),
                     id.index(),
                     importing.piecesRead(),
                     pieces);

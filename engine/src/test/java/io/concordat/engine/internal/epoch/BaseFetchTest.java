@@ -111,6 +111,7 @@ class BaseFetchTest {
             }
         };
         SnapshotFetch.Context context = new SnapshotFetch.Context(
+                "main",
                 clock,
                 loop,
                 loop,

@@ -64,7 +64,7 @@ class ConcurrentTransfersTest {
             SnapshotStore store = open(new MemoryStore());
             store.fetchWithin(window);
             var context = new SnapshotFetch.Context(
-                    stage.clock(), stage.pool(), loop, loop::execute, ask, RATE, node -> false);
+                    "main", stage.clock(), stage.pool(), loop, loop::execute, ask, RATE, node -> false);
             fetches.add(new SnapshotFetch(context, store, wanted.id(), List.of(members), outcomes::add));
             fetches.get(group).start();
         }

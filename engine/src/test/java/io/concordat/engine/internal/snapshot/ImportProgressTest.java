@@ -20,7 +20,7 @@ class ImportProgressTest {
 
     @Test
     void itIsLoggedWithGrowingPauses() {
-        SlowTransfer lines = new SlowTransfer(0);
+        SlowTransfer lines = new SlowTransfer("main", 0);
 
         assertThat(LongStream.range(0, 100).filter(second -> lines.lineIsDue(second * 1_000_000_000)))
                 .containsExactly(10L, 30L, 70L);

@@ -113,7 +113,7 @@ class SnapshotFetchTest {
 
         Attempt run() {
             fetch = start.apply(
-                    new Context(this, Runnable::run, this, this::execute, this::ask, rate, this::inTransit));
+                    new Context("main", this, Runnable::run, this, this::execute, this::ask, rate, this::inTransit));
             fetch.start();
             while (complete == null && failure == null && pieces < dieAfter && now < 1_000 * SECOND) {
                 Runnable next = tasks.poll();
