@@ -40,6 +40,24 @@ class ReplayedEpochsTest {
         cluster.endsAfterTransfers(away, 0);
     }
 
+    /** A member that has restarted offers its store, but no longer confirms the rules of epoch 0. */
+    @ParameterizedTest
+    @CsvSource({"raft, 1", "pbft, 1", "raft, 2", "pbft, 2"})
+    void theOrderInWhichTheOthersConnectCostsNoTransfer(String protocol, int changes) {
+        ChangingStores cluster = new ChangingStores(protocol);
+        SimulatedNode away = cluster.follower();
+        away.crash();
+        cluster.change(changes);
+        cluster.restart(cluster.others(away).subList(0, 1));
+        SimulatedNode late = cluster.others(away).get(1);
+        cluster.script.cluster.network.link(away.number, late.number).faults().cut = true;
+        cluster.script.cluster.network.link(late.number, away.number).faults().cut = true;
+        away.start();
+        cluster.script.pass(1_500);
+        cluster.script.isolate(away, false);
+        cluster.endsAfterTransfers(away, 0);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void aNewMemberNeedsOneTransferWhileTheClusterChanges(String protocol) {

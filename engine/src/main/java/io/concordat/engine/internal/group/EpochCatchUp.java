@@ -181,7 +181,9 @@ final class EpochCatchUp {
             choice.reportObstacle();
             removeOvertaken(known);
         }
-        if (start == null) {
+        if (base == null && choice.obstacleMayPass()) {
+            joining(known, "it waits for the other members to connect");
+        } else if (start == null) {
             fetchBase(known);
         } else {
             abandonBase();

@@ -40,6 +40,9 @@ final class ReplayChoice {
     /** Doubles whenever a source exceeds it, so that a store arrives even if all are slow. */
     private double toleratedLateness = 2;
 
+    /** When an obstacle first prevented a replay. */
+    private @Nullable Long obstructedAt;
+
     private @Nullable String unreported;
     private String remark = "";
 
@@ -89,6 +92,9 @@ final class ReplayChoice {
                 .toList();
         ReplayStart start = failed ? null : ReplayStart.find(parts, replica, known, configured);
         unreported = start == null ? null : start.obstacle(parts, known);
+        if (unreported != null && obstructedAt == null) {
+            obstructedAt = parts.node.now();
+        }
         if (start == null || unreported != null) {
             return null;
         }
@@ -96,7 +102,14 @@ final class ReplayChoice {
         return start;
     }
 
-    /** A transfer has begun. Until then an obstacle may pass, as when further members connect. */
+    /** Whether a transfer must wait, because the obstacle may pass when further members connect. */
+    boolean obstacleMayPass() {
+        return unreported != null
+                && obstructedAt != null
+                && parts.node.now() - obstructedAt <= EpochReplay.CONNECTING_NANOS;
+    }
+
+    /** A transfer has begun, so the obstacle has become its reason. */
     void reportObstacle() {
         if (unreported != null) {
             report(unreported);
