@@ -25,10 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A purge ends with the value erased, or with a warning. */
 @Tag("slow")
@@ -39,10 +40,11 @@ class GroupPurgeTest {
     Path home;
 
     private Node node;
+    private boolean onDisk;
     private int moment;
 
-    @BeforeEach
-    void deleteAValueThatACheckpointHolds() throws Exception {
+    private void deleteAValueThatASnapshotHolds(boolean inStore) throws IOException {
+        onDisk = inStore;
         new ClusterInit(
                         home,
                         "raft",
@@ -57,7 +59,7 @@ class GroupPurgeTest {
         NoteBook.write(node, "n1000=" + SECRET);
         snapshot();
         NoteBook.write(node, "n1000=");
-        assertThat(storeMayHaveTheSecret()).isTrue();
+        assertThat(stateMayHaveTheSecret()).isTrue();
     }
 
     @AfterEach
@@ -65,24 +67,29 @@ class GroupPurgeTest {
         node.close();
     }
 
-    @Test
-    void restartsBeforeAndBetweenTheSnapshotsAreRepaired() {
+    /** The snapshots of a heap are patches of older ones. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void restartsBeforeAndBetweenTheSnapshotsAreRepaired(boolean inStore) throws IOException {
+        deleteAValueThatASnapshotHolds(inStore);
         assertThat(purge(at -> at == 0 || at == 3)).isEmpty();
 
         restart();
-        eventually("the value is erased", () -> !storeMayHaveTheSecret());
+        eventually("the value is erased", () -> !stateMayHaveTheSecret());
     }
 
     @Test
-    void aMemberThatRestartsInEveryRoundIsReported() {
+    void aMemberThatRestartsInEveryRoundIsReported() throws IOException {
+        deleteAValueThatASnapshotHolds(true);
         assertThat(purge(at -> at % 2 == 0)).singleElement().asString().contains("node 1 was not purged", "restarted");
 
         assertThat(operator("snapshot save --purge").err()).isEmpty();
-        eventually("the value is erased", () -> !storeMayHaveTheSecret());
+        eventually("the value is erased", () -> !stateMayHaveTheSecret());
     }
 
     @Test
     void aCheckpointBeyondTheLogIsReportedUntilItIsDeleted() throws IOException {
+        deleteAValueThatASnapshotHolds(true);
         node.close();
         Path newest = Volume.list(home.resolve("node-1/data/stores/notes/checkpoints"))
                 .get(1);
@@ -94,13 +101,13 @@ class GroupPurgeTest {
         start();
 
         assertThat(operator("snapshot save --purge").err()).contains("node 1 keeps an older checkpoint", "beyond");
-        assertThat(storeMayHaveTheSecret()).isTrue();
+        assertThat(stateMayHaveTheSecret()).isTrue();
 
         node.close();
         DurableFiles.deleteTree(kept);
         start();
         assertThat(operator("snapshot save --purge").err()).isEmpty();
-        eventually("the value is erased", () -> !storeMayHaveTheSecret());
+        eventually("the value is erased", () -> !stateMayHaveTheSecret());
     }
 
     /** Returns the warnings. Each round has two moments, one before each snapshot. */
@@ -144,7 +151,7 @@ class GroupPurgeTest {
         try {
             node = Concordat.node(home.resolve("node-1"))
                     .set("client.timeout", "60s")
-                    .host("notes", Concordat.onDisk(NoteBook::new))
+                    .host("notes", onDisk ? Concordat.onDisk(NoteBook::new) : NoteBook::new)
                     .start();
         } catch (StartRefused e) {
             throw new AssertionError(e);
@@ -158,9 +165,9 @@ class GroupPurgeTest {
         return Ran.json(words.toArray(String[]::new)).exits(0);
     }
 
-    private boolean storeMayHaveTheSecret() {
+    private boolean stateMayHaveTheSecret() {
         try {
-            for (Path file : Volume.walk(home.resolve("node-1/data/stores"))) {
+            for (Path file : Volume.walk(home.resolve(onDisk ? "node-1/data/stores" : "node-1/data/snapshots"))) {
                 if (Files.isRegularFile(file)
                         && Files.readString(file, StandardCharsets.ISO_8859_1).contains(SECRET)) {
                     return true;

@@ -31,6 +31,9 @@ record PurgeRequest(int group, long index) {
         if (applied < index) {
             return PurgeState.BEHIND;
         }
+        if (!host.parts.snapshots.store.purge(index, applied)) {
+            return PurgeState.RUNNING;
+        }
         StoreCheckpoints checkpoints = host.parts.snapshots.store.checkpoints();
         StoreState store = checkpoints.keyed();
         if (store == null) {

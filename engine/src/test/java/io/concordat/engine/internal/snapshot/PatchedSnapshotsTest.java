@@ -182,6 +182,74 @@ class PatchedSnapshotsTest {
         }
     }
 
+    /** The chunk that had the value either changes again after the purge, or stays a patch of the old one. */
+    @Test
+    void twoSnapshotsAfterAPurgeLeaveNoFileWithADeletedValue() throws Exception {
+        Bytes secret = bytes(40);
+        for (int snapshotsBefore = 0; snapshotsBefore < 4; snapshotsBefore++) {
+            InMemoryFolder disk = new InMemoryFolder();
+            SnapshotStore store = SnapshotStore.open(disk);
+            MerkleState state = States.of(9, 10_000, 200);
+            state.put(Bytes.utf8("secret"), secret);
+            States.write(store, 1, state);
+            state.remove(Bytes.utf8("secret"));
+            for (int i = 0; i < snapshotsBefore; i++) {
+                change(state, 10_000, 60 * i);
+                States.write(store, 2 + i, state);
+                store.prune(2, Set.of());
+            }
+            assertThat(holds(disk, secret)).isTrue();
+
+            assertThat(store.purge(5, 5)).isEqualTo(snapshotsBefore == 0);
+            assertThat(store.purge(5, 6)).isTrue();
+            States.write(store, 10, state);
+            change(state, 10_000, 60);
+            Manifest last = States.write(store, 11, state);
+            store.prune(2, Set.of());
+
+            assertThat(holds(disk, secret))
+                    .as("%d snapshots before", snapshotsBefore)
+                    .isFalse();
+            assertThat(LoadedSnapshot.load(SnapshotStore.open(disk), last)
+                            .state()
+                            .root())
+                    .isEqualTo(state.root());
+        }
+    }
+
+    private static boolean holds(SnapshotFolder disk, Bytes value) throws IOException {
+        for (String file : disk.list()) {
+            if (disk.read(file, Integer.MAX_VALUE).toHex().contains(value.toHex())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Test
+    void aPowerCutKeepsAChunkWhosePatchAPurgeReplaces() throws Exception {
+        for (int seed = 0; seed < 20; seed++) {
+            InMemoryFolder disk = new InMemoryFolder();
+            SnapshotStore store = SnapshotStore.open(disk);
+            MerkleState state = States.of(10, 1_000, 200);
+            States.write(store, 1, state);
+            change(state, 1_000, 10);
+            Manifest patched = States.write(store, 2, state);
+            store.prune(1, Set.of());
+            store.purge(2, 2);
+
+            store.draft().save(patched.chunks().get(0), store.wholeChunk(patched, 0));
+            store.sweep();
+            assertThat(files(disk, "patch-")).isEmpty();
+            disk.cut(new SeededRandom(seed));
+
+            assertThat(LoadedSnapshot.load(SnapshotStore.open(disk), patched)
+                            .state()
+                            .root())
+                    .isEqualTo(state.root());
+        }
+    }
+
     @Test
     void aStateInBucketsKeepsTheFilesThatEarlierReleasesRead() throws Exception {
         MerkleState state = States.inBuckets(7, 10_000, 200);
