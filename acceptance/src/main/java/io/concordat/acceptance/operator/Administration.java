@@ -9,10 +9,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The procedures that concern settings, clients and groups. */
 final class Administration {
+    /** Other warnings of a purge concern only the log. */
+    private static final Pattern INCOMPLETE = Pattern.compile("not purged|older checkpoint|not written every snapshot");
+
     private final Site site;
     private final Tellers tellers;
     private String secret = "";
@@ -76,24 +80,27 @@ final class Administration {
         return old;
     }
 
-    /** A purge that ends without a warning has erased the value from all snapshots and stores. */
+    /** A purge erases the value from the snapshots and stores of the members that it has found, or names a member. */
     void purge() throws Exception {
-        if (site.away() != null) {
+        if (!site.shell.isOverlapping()) {
+            site.bringBack();
+        } else if (site.away() != null) {
             return;
         }
         String old = replaceSecret();
+        List<Member> members = site.members();
         Shell.Result purge = site.shell.attempt("snapshot save --purge --timeout 60s --cluster " + site.directory());
         if (purge.exit() != 0 && !site.shell.isOverlapping()) {
-            site.findings.fault("purge", purge.text());
-        } else if (purge.exit() == 0 && !purge.text().contains("WARNING") && !site.shell.isOverlapping()) {
-            Patience.await("the erasure of " + old, () -> isErased(old));
+            site.findings.fault("purge", purge.toString());
+        } else if (purge.exit() == 0 && !INCOMPLETE.matcher(purge.text()).find()) {
+            Patience.await("the erasure of " + old, () -> isErased(old, members));
             site.findings.count("erasures");
         }
     }
 
-    private boolean isErased(String value) throws IOException, InterruptedException {
+    private static boolean isErased(String value, List<Member> members) throws IOException, InterruptedException {
         Thread.sleep(300);
-        for (Member member : site.members()) {
+        for (Member member : members) {
             for (String part : List.of("snapshots", "stores")) {
                 if (mayHold(member.data().resolve(part), value)) {
                     return false;

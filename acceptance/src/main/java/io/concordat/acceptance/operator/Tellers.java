@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -157,27 +158,36 @@ final class Tellers {
             long seen = journal.checked(group.call(audit).get(), least).serial();
             journal.checked(group.callStale(audit, group.position()).get(), seen);
         };
-        if (!local || !inMember(member, branch, ownReads)) {
-            boolean atReplica = member.node != null && !site.votes(member);
-            journal.checked(
-                    (atReplica ? branch.group().readingAt(member.id) : branch.group())
-                            .call(audit)
-                            .get(),
-                    least);
+        Call remoteRead = group -> journal.checked(group.call(audit).get(), least);
+        Node node = member.node;
+        boolean answered = local
+                ? inMember(member, branch, ownReads)
+                : node != null
+                        && !site.votes(member)
+                        && unlessGone(member, node, () -> branch.group().readingAt(member.id), remoteRead);
+        if (!answered) {
+            remoteRead.through(branch.group());
         }
     }
 
-    /** Returns false if the member is not ready, or is stopped meanwhile. */
     private boolean inMember(Member member, Branch branch, Call call) throws InterruptedException {
         Node node = member.node;
-        if (node == null || !node.ready()) {
+        return node != null
+                && unlessGone(
+                        member, node, () -> node.group(branch.name, Bank.CODEC).within(Patience.LIMIT), call);
+    }
+
+    /** Returns false if the member is not ready, or is stopped or removed meanwhile. */
+    private boolean unlessGone(Member member, Node node, Supplier<TypedGroup<Bank.Request, Object>> group, Call call)
+            throws InterruptedException {
+        if (!node.ready()) {
             return false;
         }
         try {
-            call.through(node.group(branch.name, Bank.CODEC).within(Patience.LIMIT));
+            call.through(group.get());
             return true;
         } catch (ExecutionException | RuntimeException e) {
-            site.findings.log("-- a call in " + member + " has failed: " + e);
+            site.findings.log("-- a call to " + member + " has failed: " + e);
             if (node.equals(member.node)
                     && site.configuration().roster().member(member.id).isPresent()) {
                 site.findings.fault("call", e);
