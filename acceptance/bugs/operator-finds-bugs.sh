@@ -16,6 +16,6 @@ finds() {
 
 plant "$STATE" H2504 S503 S505 >&2 || exit 1
 finds H2504 transfer 'raft,disk,large set:0 away:1 set:6 snapshot set:12 snapshot back'
-finds S503 listener 'pbft restart:0 restart:1 restart:2 restart:3 restart-all'
-finds S505 relay 'raft backup restart:0 restart:1 restore restart:0 restart:1 restart:2 restart-all'
+finds S503 listener 'pbft restart'
+finds S505 relay 'raft backup restart restore'
 finish '{"planted":3}'

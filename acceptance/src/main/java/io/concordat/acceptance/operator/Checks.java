@@ -40,6 +40,16 @@ final class Checks {
         }
     }
 
+    /** So each step has a booking and a repeat, however few calls the tellers have made during it. */
+    void aRepeatGetsTheFirstReply() throws Exception {
+        Branch bank = site.branches.bank;
+        Bank.Payment payment = new Bank.Payment(site.newName("payment"), 1, 2, 3, 0);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            site.transfers.wrote(Transfers.LOG_BYTES_PER_PAYMENT);
+            bank.journal().replied(bank.group().call(payment).get(), payment.id());
+        }
+    }
+
     void fencesGrow() throws Exception {
         try (HeldLock held = site.branches.client().locks().acquire("vault", Patience.LIMIT)) {
             if (held.fence() <= fence) {

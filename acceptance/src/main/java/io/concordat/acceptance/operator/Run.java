@@ -81,10 +81,11 @@ final class Run {
     }
 
     private void check(boolean deep) throws Exception {
-        checks.allHaveCaughtUp(deep);
         if (!tellers.isIdle()) {
+            checks.aRepeatGetsTheFirstReply();
             checks.fencesGrow();
         }
+        checks.allHaveCaughtUp(deep);
         if (deep) {
             checks.statesHaveNeverDiffered();
         }

@@ -22,9 +22,6 @@ final class Tellers {
     private static final int PAUSE_MILLIS = 400;
     private static final int ACCOUNTS = 20;
 
-    /** A payment with its signatures, and the acknowledgements of both relays. */
-    private static final int LOG_BYTES_PER_PAYMENT = 2_000;
-
     /** A repeat must be executed before its id expires, even if it takes all the time that it has. */
     private static final Duration REPEATS_WITHIN =
             Bank.RETENTION.minus(Patience.LIMIT).dividedBy(2);
@@ -142,7 +139,7 @@ final class Tellers {
     }
 
     private void write(Sent sent, Member member, boolean local) throws InterruptedException, ExecutionException {
-        site.transfers.wrote(LOG_BYTES_PER_PAYMENT);
+        site.transfers.wrote(Transfers.LOG_BYTES_PER_PAYMENT);
         Call pay = group -> sent.journal()
                 .replied(group.call(sent.payment()).get(), sent.payment().id());
         if (!local || !inMember(member, sent.branch(), pay)) {

@@ -12,6 +12,9 @@ import java.util.regex.Pattern;
  * promises that a voter with a large store catches up from the log, unless it has missed a sixteenth of the store.
  */
 final class Transfers {
+    /** A payment with its signatures, and the acknowledgements of both relays. */
+    static final int LOG_BYTES_PER_PAYMENT = 2_000;
+
     private static final Pattern FETCH =
             Pattern.compile("\\[node-(\\d+)-.*fetching the durable store at .*: (\\d+) bytes");
     private static final long LARGE_BYTES = 16 << 20;
