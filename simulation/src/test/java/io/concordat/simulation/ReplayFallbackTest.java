@@ -113,6 +113,8 @@ class ReplayFallbackTest {
         wiped.start();
         cluster.script.until("a transfer begins", () -> cluster.transfers() > 0);
         cluster.change(1);
+        // Over a local link, the whole replay would fit between two looks at the member.
+        cluster.script.cluster.network.distance(5 * ScriptedChanges.MILLI, 0);
         cluster.awaitRemark(wiped, "the missed entries");
         wiped.crash();
         wiped.start();
