@@ -89,21 +89,26 @@ final class EpochCatchUp {
             tail = null;
         }
         goal = known;
-        if (continuesReplay(known) || continuesTransfer(known)) {
-            return;
-        }
         Replica replica = current.get();
         LogTail boundary = known.boundary(known.epoch());
-        if (known.epoch() == known.since() && known.floor() > 0) {
-            writeFirstSnapshot(known);
-            return;
-        }
         // A state that differs must not become the base of the next epoch.
         boolean next = replica != null
                 && !parts.standing.needsRepair()
                 && replica.context.history().epoch() == known.previous(known.epoch());
-        if (boundary.index() == 0
-                || (next && replica != null && replica.handed().index() >= boundary.index())) {
+        boolean arrived = next && replica != null && replica.handed().index() >= boundary.index();
+        EpochReplay running = replay;
+        // The old replica runs on while a replay waits for entries. After a restart of all voters, none may come.
+        if (arrived && running != null && running.isFetching()) {
+            abandonReplay();
+        }
+        if (continuesReplay(known) || continuesTransfer(known)) {
+            return;
+        }
+        if (known.epoch() == known.since() && known.floor() > 0) {
+            writeFirstSnapshot(known);
+            return;
+        }
+        if (boundary.index() == 0 || arrived) {
             abandon();
             entry.enter(known, List.of());
             return;
