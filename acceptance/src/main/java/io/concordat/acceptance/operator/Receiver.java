@@ -3,7 +3,7 @@ package io.concordat.acceptance.operator;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** The system behind an outbox. It drops repeated numbers as the manual says, and must then get each booking in order. */
+/** The system behind an outbox. It drops repeated numbers, and must then get each booking in order. */
 final class Receiver {
     private final String name;
     private final Findings findings;

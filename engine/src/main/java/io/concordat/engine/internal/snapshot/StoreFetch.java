@@ -213,7 +213,8 @@ final class StoreFetch {
         if (!present.diskFailed) {
             present.diskFailed = true;
             LOG.warn(
-                    "group {}: the transfer of the durable store pauses after {}, until the disk accepts writes again: {}",
+                    "group {}: the transfer of the durable store pauses after {}, until the disk accepts writes"
+                            + " again: {}",
                     context.group(),
                     progress(),
                     failure);
