@@ -131,6 +131,14 @@ final class OutvotedReplica {
                 : null;
     }
 
+    /** A state that has replaced the outvoted one may be the last right one, and so may one that is still replayed. */
+    boolean holdsOutvotedState() {
+        return standing.needsRepair()
+                && standing.allows(Use.SIGN)
+                && !repair.replacing()
+                && !repair.replacedSinceDifference();
+    }
+
     void offered(int from, EpochMessage.Offers offers) {
         base.offered(from, offers);
         repair.offered(from, offers);

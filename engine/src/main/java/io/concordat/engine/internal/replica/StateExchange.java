@@ -66,6 +66,9 @@ final class StateExchange {
     void compare() {
         outvoted.round();
         divergence.round(peers::send, standing.needsRepair(), standing::compared);
+        if (outvoted.holdsOutvotedState()) {
+            divergence.concede(standing.quorum(), peers::send);
+        }
         repair.applier.sampleHash();
         repair.applier.replay.dropDoubtedState();
         compared();

@@ -28,6 +28,8 @@ public record Fingerprint(int part, long index, long value) implements SnapshotM
     public static final int SOURCE = 6;
     /** Without a value: a relay of the sender waits for a {@link #KEYED_STATE} at {@code index} or later. */
     public static final int KEYED_WANTED = 7;
+    /** Without a value: the sender is outvoted, so its states up to {@code index} dispute nothing. */
+    public static final int CONCEDED = 8;
 
     private static final Bytes TAG = Bytes.utf8("concordat/fingerprint/1\n");
 
@@ -53,7 +55,7 @@ public record Fingerprint(int part, long index, long value) implements SnapshotM
     /** From the fields on the wire; null if they are not those of a fingerprint. */
     static @Nullable Fingerprint in(long index, Hash manifest, int part) {
         Bytes content = manifest.bytes();
-        return content.slice(0, TAG.length()).equals(TAG) && part >= KEYED_STATE && part <= KEYED_WANTED
+        return content.slice(0, TAG.length()).equals(TAG) && part >= KEYED_STATE && part <= CONCEDED
                 ? new Fingerprint(part, index, content.u64(TAG.length()))
                 : null;
     }
