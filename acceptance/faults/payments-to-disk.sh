@@ -77,7 +77,8 @@ expect "the numbers have no gap" cmp <(cut -d' ' -f1 "$STATE/first.kept") <(seq 
 expect "the receiver has each notice once, in order" cmp "$STATE/first.kept" <(booked first)
 
 step maps "$CONCORDAT" inspect state "$WORK/backup" --group payments -o json
-expect "the backup has entries in both places" jq -es 'any(.store) and any(.store | not)' "$STATE/maps"
+step entries "$CONCORDAT" inspect state "$WORK/backup" --group payments --entries -o json
+expect "the backup has entries in both places" jq -en '[inputs.store] | any and any(not)' "$STATE/entries"
 saved=$(jq -s 'map(select(.map == "trail").entries) | add' "$STATE/maps")
 "$CONCORDAT" restore "$WORK/backup" "$WORK/restored" > /dev/null || exit 1
 receiver restored
