@@ -87,14 +87,18 @@ final class Administration {
         } else if (site.away() != null) {
             return;
         }
+        // Otherwise only the log might hold the value, or after a restore nothing.
+        replaceSecret();
+        site.command("snapshot save --group " + Branches.BANK);
         String old = replaceSecret();
         List<Member> members = site.members();
+        boolean stored = !isErased(old, members);
         Shell.Result purge = site.shell.attempt("snapshot save --purge --timeout 60s --cluster " + site.directory());
         if (purge.exit() != 0 && !site.shell.isOverlapping()) {
             site.findings.fault("purge", purge.toString());
         } else if (purge.exit() == 0 && !INCOMPLETE.matcher(purge.text()).find()) {
             Patience.await("the erasure of " + old, () -> isErased(old, members));
-            site.findings.count("erasures");
+            site.findings.count(stored ? "erasures" : "purges-of-nothing");
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 final class Leaks {
     private static final Pattern THREADS_OF_THE_JVM = Pattern.compile(
             "process reaper.*|Cleaner-\\d+|Native reference.*|ForkJoinPool.common.*|CompletableFutureDelay.*");
-    private static final Pattern UNFINISHED = Pattern.compile("(incoming|restored|pending)-.*|.*\\.(tmp|scratch)");
+    private static final Pattern UNFINISHED = Pattern.compile("(incoming|restored|pending)-.*|.*\\.(tmp|part|scratch)");
 
     /** The JDK keeps a pair of sockets from its first use of the network. */
     private static final int SOCKETS_OF_THE_JVM = 2;

@@ -1,5 +1,8 @@
 package io.concordat.acceptance.operator;
 
+import io.concordat.api.Outcome;
+import io.concordat.api.OutcomeException;
+import io.concordat.error.ErrorCode;
 import java.nio.file.Files;
 import java.util.Map;
 import java.util.Set;
@@ -115,8 +118,12 @@ final class Operator {
                     .call(new Bank.Payment("negative", 1, 2, -1, 9))
                     .get();
             site.findings.fault("call", "a negative amount has become booking " + serial);
-        } catch (ExecutionException expected) {
-            site.findings.log("-- " + expected.getMessage());
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof OutcomeException failure
+                    && failure.outcome() instanceof Outcome.Refused refused
+                    && refused.code().equals(ErrorCode.FAILED.name()))) {
+                site.findings.fault("call", "a negative amount has ended with " + e.getCause());
+            }
         }
     }
 }
