@@ -4,12 +4,14 @@ import io.concordat.bytes.Bytes;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.StatePoint;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -100,15 +102,16 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
 
     /** What an operator has to do when replicas have different states at one index; null if none are known. */
     public @Nullable String divergence() {
-        TreeMap<Long, TreeMap<String, List<Integer>>> states = new TreeMap<>();
+        Map<StatePoint, TreeMap<String, List<Integer>>> states = new LinkedHashMap<>();
         reachableNodes().filter(status -> !status.getStateHash().isEmpty()).forEach(status -> states.computeIfAbsent(
-                        status.getStateIndex(), i -> new TreeMap<>())
+                        StatePoint.of(status), point -> new TreeMap<>())
                 .computeIfAbsent(stateHash(status), h -> new ArrayList<>())
                 .add(status.getNode()));
         return states.entrySet().stream()
                 .filter(e -> e.getValue().size() > 1)
-                .map(e -> "replicas have different states at index " + e.getKey() + ": nodes "
-                        + e.getValue().values() + ". " + advice(e.getValue().values()))
+                .map(e -> "replicas have different states at index "
+                        + e.getKey().index() + ": nodes " + e.getValue().values() + ". "
+                        + advice(e.getValue().values()))
                 .findFirst()
                 .orElse(null);
     }
@@ -124,7 +127,7 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
 
     private boolean agreesOnIndex() {
         return reachableNodes()
-                        .map(s -> s.getStateHash().isEmpty() ? -1 - s.getNode() : s.getStateIndex())
+                        .map(s -> s.getStateHash().isEmpty() ? new StatePoint(-1, s.getNode()) : StatePoint.of(s))
                         .distinct()
                         .count()
                 <= 1;

@@ -2,6 +2,7 @@ package io.concordat.client.internal.change;
 
 import io.concordat.change.GroupDefinition;
 import io.concordat.client.ClientException;
+import io.concordat.client.internal.StatePoint;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.Messages;
@@ -73,7 +74,7 @@ final class StateComparison {
         if (!poll.failures.isEmpty()) {
             fail(ErrorCode.NOT_READY, "cannot be compared" + Survey.listed(poll.failures, client.history()));
         } else if (all.stream().noneMatch(status -> status.getStateHash().isEmpty())
-                && all.stream().map(StatusReply::getStateIndex).distinct().count() == 1) {
+                && all.stream().map(StatePoint::of).distinct().count() == 1) {
             decide(poll.answers, all.iterator().next().getStateIndex());
         } else if (context.now() >= deadline) {
             fail(ErrorCode.NOT_READY, "were not compared in time: the nodes did not reach a common index");

@@ -6,6 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.StatePoint;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
@@ -340,7 +341,7 @@ public final class SimulatedClient {
             if (!cluster.byzantine.contains(node)) {
                 invariants.root(
                         node,
-                        status.getStateIndex(),
+                        StatePoint.of(status),
                         Bytes.wrap(status.getStateHash().toByteArray()));
             }
             index.accept(status.getStateIndex());

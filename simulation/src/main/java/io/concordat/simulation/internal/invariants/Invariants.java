@@ -3,6 +3,7 @@ package io.concordat.simulation.internal.invariants;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
+import io.concordat.client.internal.StatePoint;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.PromiseRules;
 import io.concordat.simulation.Workload;
@@ -56,9 +57,14 @@ public final class Invariants {
                 .excusingRoots(states::mayDiffer));
     }
 
-    /** As {@link ReplicationInvariants#root}, for a state of any epoch. */
-    public void root(int node, long index, Bytes root) {
-        epochs.values().stream().limit(1).forEach(any -> any.root(node, index, root));
+    /** As {@link ReplicationInvariants#root}, for a state that a member reports to a client. */
+    public void root(int node, StatePoint point, Bytes root) {
+        ReplicationInvariants epoch = epochs.get(point.epoch());
+        if (epoch == null) {
+            checks.violated("equal-roots", "node " + node + " reports " + point + ", but has not begun that epoch");
+        } else {
+            epoch.reportedRoot(node, point.index(), root);
+        }
     }
 
     /** Of all epochs that a replica has begun, the oldest first. */

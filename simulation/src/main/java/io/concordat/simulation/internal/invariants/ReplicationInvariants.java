@@ -46,6 +46,11 @@ public final class ReplicationInvariants {
     private final TreeMap<Integer, Long> snapshots = new TreeMap<>();
     private final TreeMap<Integer, Long> boundaries = new TreeMap<>();
     private final Map<Long, Bytes> roots;
+    private final long boundaryIndex;
+
+    /** Of the state before the first entry of this epoch. Unlike the base, it has what {@code open} has written. */
+    private final Map<Long, Bytes> openedRoots = new TreeMap<>();
+
     private final SortedSet<Long> views = new TreeSet<>();
     private long calmView;
 
@@ -71,6 +76,7 @@ public final class ReplicationInvariants {
         this.nodes = voters.size();
         this.promises = promises;
         this.roots = roots;
+        this.boundaryIndex = boundary.index();
         this.executed = boundary.index() + 1;
         committed.startAfter(boundary.index(), boundary.term(), boundary.hash());
         voters.forEach(voter -> synced.put(voter, new EntryTable()));
@@ -277,10 +283,18 @@ public final class ReplicationInvariants {
 
     /** Equal indexes have equal state roots. */
     public void root(int node, long index, Bytes root) {
+        requireEqual(roots, node, index, root);
+    }
+
+    void reportedRoot(int node, long index, Bytes root) {
+        requireEqual(index > boundaryIndex ? roots : openedRoots, node, index, root);
+    }
+
+    private void requireEqual(Map<Long, Bytes> others, int node, long index, Bytes root) {
         if (excused.test(index)) {
             return;
         }
-        Bytes known = roots.putIfAbsent(index, root);
+        Bytes known = others.putIfAbsent(index, root);
         checks.require(
                 known == null || known.equals(root),
                 "equal-roots",
