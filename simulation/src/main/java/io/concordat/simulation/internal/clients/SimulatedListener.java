@@ -75,7 +75,7 @@ final class SimulatedListener implements Changes.Listener {
     @Override
     public void gap(long index) {
         trace("gap", index);
-        invariants.feed.gap(last, index, cluster.byzantine.any());
+        invariants.feed.gap(last, index, cluster.byzantine.any() && source == 0);
         last = index;
     }
 

@@ -80,7 +80,8 @@ public final class FeedInvariants {
     /**
      * Simulated nodes have room for all changes, so they lose some only when they take up a state.
      *
-     * @param vouched whether members may lie. Otherwise the repair of a member can cause a gap in which nothing is lost
+     * @param vouched whether the listener gets only what f+1 voters send. One that may have trusted fewer, as under
+     *     Raft or at a learner, gets a gap at their repair, even if nothing is lost
      */
     public void gap(long last, long index, boolean vouched) {
         checks.require(
