@@ -52,6 +52,19 @@ faultless() {
   return $exit
 }
 
+# notices LOG...: how many lines say that node 1 has misbehaved
+notices() { cat "$@" | grep -cE 'node 1 (sent|is cut off|signed|was dropped)|of node 1 was dropped'; }
+
+# until_noticed DIR: a member ignores a vote or checkpoint that comes after a quorum's, and so can miss a contradiction.
+# Without node 4, each quorum waits for node 1.
+until_noticed() {
+  local end=$((SECONDS + 120))
+  kill "$(cat "$1/node-4/pid")"
+  until [ "$(notices "$1"/node-[234]/node.log)" -gt 0 ] || [ $SECONDS -ge $end ]; do
+    "$CONCORDAT" bench --cluster "$1" --service counter --sessions 1 --outstanding 1 --warmup 0s --duration 5s > /dev/null
+  done
+}
+
 attacked() {
   local dir="$WORK/$1" exit forgetting=
   fresh "$1" || return 1
@@ -64,6 +77,7 @@ attacked() {
   load "$dir"
   exit=$?
   [ -n "$forgetting" ] && kill $forgetting 2> /dev/null
+  [[ $OVERCOME == *" $1 "* ]] || until_noticed "$dir"
   "$CONCORDAT" cluster down "$dir" > /dev/null 2>&1
   mkdir -p "$STATE/logs/$1"
   for i in 1 2 3 4; do cp "$dir/node-$i/node.log" "$STATE/logs/$1/$i.log"; done
@@ -85,7 +99,7 @@ for kind in $KINDS; do
   expect "$kind: $percent % of $BASE per second, at least 40" test "$percent" -ge 40
   [ "$percent" -lt "$WORST" ] && WORST=$percent
   actions=$(grep -hoE '[0-9]+ Byzantine actions' "$STATE/logs/$kind/1.log" | sort -n | tail -n 1 | cut -d' ' -f1)
-  noticed=$(cat "$STATE/logs/$kind/"[234].log | grep -cE 'node 1 (sent|is cut off|signed|was dropped)|of node 1 was dropped')
+  noticed=$(notices "$STATE/logs/$kind/"[234].log)
   case "$OVERCOME" in *" $kind "*) ok=$([ "${actions:-0}" -gt 0 ] && echo yes) ;; *)
     ok=$([ "${actions:-0}" -gt 0 ] && [ "$noticed" -gt 0 ] && echo yes) ;; esac
   expect "$kind: at least ${actions:-0} Byzantine actions, $noticed lines of it in the others' logs" test -n "$ok"
