@@ -220,13 +220,32 @@ class ClientOverloadTest extends ClientTraffic {
         assertThat(patient.replies()).isEmpty();
         node.status(client, StatusRequest.newBuilder().setId(1).build());
         assertThat(status().get(0).getExpired()).isPositive();
-        submitWaiting(60_000, commands(CLIENT, 4, "d"));
-        assertThat(client.replies()).last().as("3 has to come first").isEqualTo("4+1 BUSY");
+        submitWaiting(60_000, commands(CLIENT, 5, "e"));
+        assertThat(client.replies()).last().as("3 has to come first").isEqualTo("5+1 BUSY");
     }
 
-    /** Sessions once hung for ever here: a client does not send a command again whose result it has. */
+    /** A client does not send a command again whose result it has. */
     @Test
     void aRefusedLateCopyDoesNotBlockAClientThatHasItsResult() throws Exception {
+        refuseLateCopyOfFirstCommand();
+        Bundle next =
+                Bundle.commands(ContractNode.identity(CLIENT), 2, List.of(Bytes.utf8("next")), 1, 0, CLIENT::sign);
+        node.submit(client, next);
+        assertThat(client.replies()).as("it is in progress").hasSize(2);
+    }
+
+    /** These bundles were signed before the result arrived, so they never acknowledge it. */
+    @Test
+    void aRefusedLateCopyDoesNotBlockAClientThatRepeatsItsBundlesUnchanged() throws Exception {
+        refuseLateCopyOfFirstCommand();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            node.submit(client, commands(CLIENT, 2, "b"));
+            node.submit(client, commands(CLIENT, 3, "c"));
+        }
+        assertThat(client.replies()).as("the repeats are in progress").endsWith("1+1 BUSY", "2+1 BUSY", "3+1 BUSY");
+    }
+
+    private void refuseLateCopyOfFirstCommand() throws Exception {
         lead();
         node.submit(client, commands(CLIENT, 1, "a"));
         commit();
@@ -237,13 +256,6 @@ class ClientOverloadTest extends ClientTraffic {
         submitWaiting(1, commands(CLIENT, 1, "a"));
         stage.advance(Duration.ofMillis(50));
         assertThat(client.replies()).last().isEqualTo("1+1 BUSY");
-
-        node.submit(client, commands(CLIENT, 2, "does not know yet"));
-        assertThat(client.replies()).last().isEqualTo("2+1 BUSY");
-        Bundle next =
-                Bundle.commands(ContractNode.identity(CLIENT), 2, List.of(Bytes.utf8("next")), 1, 0, CLIENT::sign);
-        node.submit(client, next);
-        assertThat(client.replies()).as("it is in progress").hasSize(3);
     }
 
     private void submitWaiting(int millis, Bundle bundle) {
