@@ -74,7 +74,7 @@ public interface Transport extends AutoCloseable {
         /** Returns what to send to {@code node} when a connection opens. */
         PeerHello hello(int node);
 
-        /** All lanes to and from {@code node} are connected. */
+        /** All lanes to and from {@code node} are connected. The end of an earlier connection is reported first. */
         void connected(int node, PeerHello theirs);
 
         /** {@code reset}: the peer's kernel reset the connection. */

@@ -68,9 +68,7 @@ final class PeerConnection {
         void disconnect(int peer, boolean reset) {
             if (connected) {
                 connected = false;
-                network.time.after(
-                        network.latency(peer, node), endpoint.incarnation, Activity.CONNECT, () -> endpoint.peers()
-                                .disconnected(peer, reset));
+                endpoint.disconnected(peer, reset);
             }
         }
     }
@@ -128,11 +126,11 @@ final class PeerConnection {
         network.time.at(arrival, first.endpoint.incarnation, Activity.CONNECT, () -> {
             if (!closed) {
                 first.connected = true;
-                first.endpoint.peers().connected(second.node, reply);
+                first.endpoint.connected(second.node, reply);
             }
         });
         second.connected = true;
-        second.endpoint.peers().connected(first.node, hello);
+        second.endpoint.connected(first.node, hello);
     }
 
     boolean isBetween(int a, int b) {

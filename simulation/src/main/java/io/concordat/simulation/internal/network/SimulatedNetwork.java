@@ -15,8 +15,10 @@ import io.concordat.transport.Transport.PeerReceiver;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -342,6 +344,9 @@ public final class SimulatedNetwork {
         final int node;
         final Incarnation incarnation;
         private final SimulatedNetwork network;
+        /** The peers whose lost connection is not reported yet, and whether it was reset. */
+        private final Map<Integer, Boolean> lost = new TreeMap<>();
+
         private @Nullable PeerReceiver peers;
         private @Nullable ClientReceiver clients;
         private boolean open;
@@ -358,6 +363,24 @@ public final class SimulatedNetwork {
 
         ClientReceiver clients() {
             return Objects.requireNonNull(clients, "started");
+        }
+
+        void connected(int peer, PeerHello theirs) {
+            // As with the real transport, a new connection never overtakes the end of the old one.
+            reportLoss(peer);
+            peers().connected(peer, theirs);
+        }
+
+        void disconnected(int peer, boolean reset) {
+            lost.put(peer, reset);
+            network.time.after(network.latency(peer, node), incarnation, Activity.CONNECT, () -> reportLoss(peer));
+        }
+
+        private void reportLoss(int peer) {
+            Boolean reset = lost.remove(peer);
+            if (reset != null) {
+                peers().disconnected(peer, reset);
+            }
         }
 
         @Override
