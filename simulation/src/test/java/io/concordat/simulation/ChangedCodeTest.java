@@ -1,6 +1,7 @@
 package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
@@ -13,7 +14,10 @@ import io.concordat.api.StateMap;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.Revisions;
 import io.concordat.client.ClusterClient;
+import io.concordat.crypto.Envelope;
+import io.concordat.pbft.PbftMessage;
 import io.concordat.simulation.CrowdedCluster.Member;
+import io.concordat.transport.Frame;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -147,16 +151,31 @@ class ChangedCodeTest {
         sell(protocol, Map.of("snapshot.every-bytes", "16KiB", "pbft.checkpoint-interval", "16"));
         crashAndDeploy(true);
         allReport("version()");
+        Set<Integer> signers = protocol.equals("pbft") ? watchWhoSignsCheckpoints() : Set.of();
 
         for (int client = 0; client < 80; client++) {
             CompletableFuture<Outcome> unanswered = cluster.submit(0, "eve");
             cluster.pass(20);
             assertThat(unanswered).isNotDone();
         }
+        assertThat(signers).isEmpty();
         cluster.members.forEach(this::stop);
         deploy(false);
 
         allServe(TOLD);
+        assertThat(signers).hasSize(protocol.equals("pbft") ? cluster.members.size() : 0);
+    }
+
+    private Set<Integer> watchWhoSignsCheckpoints() {
+        int checkpoint = new PbftMessage.Checkpoint(null, null, null, 0).kind();
+        Set<Integer> signers = new TreeSet<>();
+        cluster.world.network.observe((from, to, frame) -> {
+            boolean ofGroup = frame.kind() == Frame.Kind.PEER && frame.group() == 0;
+            if (ofGroup && assertDoesNotThrow(() -> Envelope.parse(frame)).kind() == checkpoint) {
+                signers.add(from);
+            }
+        });
+        return signers;
     }
 
     @ParameterizedTest
