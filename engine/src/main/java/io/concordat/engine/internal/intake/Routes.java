@@ -6,6 +6,7 @@ import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.SessionKey;
 import io.concordat.transport.Transport.ClientConnection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +22,18 @@ public final class Routes {
     /** Routed sessions per client key. */
     private final ConcurrentMap<Bytes, Integer> ofKey = new ConcurrentHashMap<>();
     /** The sessions of each connection, those used last come last; the loop's. */
-    private final Map<ClientConnection, Map<SessionKey, SessionKey>> routed = new LinkedHashMap<>();
+    private final Map<ClientConnection, Map<SessionKey, Use>> routed = new LinkedHashMap<>();
 
     private final long most;
     private final int mostOfKey;
+    private long uses;
+
+    /** The last use of a route. Uses are numbered over all connections. */
+    private record Use(SessionKey session, ClientConnection connection, long number) {
+        Bytes clientKey() {
+            return session.clientKey();
+        }
+    }
 
     /** Clients may name sessions that do not exist, so routes are bounded, in total and per key. */
     public Routes(Limits limits) {
@@ -65,7 +74,7 @@ public final class Routes {
         ClientConnection connection = arrival.from();
         Route before = bySession.get(session);
         if (before != null && before.connection == connection) {
-            sessions(connection).get(session); // now it is the one used last
+            sessions(connection).computeIfPresent(session, (same, last) -> new Use(last.session(), connection, ++uses));
             return;
         }
         SessionKey kept = session.compact();
@@ -75,10 +84,10 @@ public final class Routes {
         } else {
             sessions(before.connection).remove(kept);
         }
-        sessions(connection).put(kept, kept);
+        sessions(connection).put(kept, new Use(kept, connection, ++uses));
     }
 
-    private Map<SessionKey, SessionKey> sessions(ClientConnection connection) {
+    private Map<SessionKey, Use> sessions(ClientConnection connection) {
         return routed.computeIfAbsent(connection, c -> new LinkedHashMap<>(16, 0.75f, true));
     }
 
@@ -129,16 +138,21 @@ public final class Routes {
     }
 
     /**
-     * Whether {@code session} has a route or may get one. If there is no room, the connection loses the route of
-     * the session that it has not used for the longest time and that waits for nothing. Usually that session has
-     * ended; else it gets its events again after the next KEEP_ALIVE.
+     * Whether {@code session} has a route or may get one. Routes outlast sessions that expire or never open, so an idle
+     * one makes room: the longest unused of this key if that is at its limit, and else of the key that has the most.
+     * Usually its session has ended; else it gets its events again after the next KEEP_ALIVE.
      */
-    boolean roomFor(SessionKey session, ClientConnection connection, Predicate<SessionKey> waits) {
+    boolean roomFor(SessionKey session, Predicate<SessionKey> waits) {
         if (full(session)) {
-            sessions(connection).keySet().stream()
-                    .filter(waits.negate())
-                    .findFirst()
-                    .ifPresent(idle -> remove(idle, connection));
+            Bytes key = session.clientKey();
+            routed.values().stream()
+                    .flatMap(own -> own.values().stream()
+                            .filter(use -> !waits.test(use.session()))
+                            .limit(1))
+                    .filter(idle -> countOf(key) < mostOfKey || idle.clientKey().equals(key))
+                    .min(Comparator.comparingInt((Use idle) -> -countOf(idle.clientKey()))
+                            .thenComparingLong(Use::number))
+                    .ifPresent(idle -> remove(idle.session(), idle.connection()));
         }
         return !full(session);
     }

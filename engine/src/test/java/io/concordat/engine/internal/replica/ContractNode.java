@@ -128,7 +128,7 @@ public final class ContractNode {
         stage.settle();
     }
 
-    private static Ed25519Signer signer(int which) {
+    public static Ed25519Signer signer(int which) {
         byte[] seed = new byte[32];
         seed[0] = (byte) which;
         return new Ed25519Signer(Bytes.wrap(seed));
