@@ -49,7 +49,7 @@ public final class ContractNode {
     static final Ed25519Signer PEER = signer(2);
     public static final Ed25519Signer CLIENT = signer(11);
     public static final Ed25519Signer OTHER_CLIENT = signer(12);
-    static final Membership GENESIS = new Membership(
+    public static final Membership GENESIS = new Membership(
             1,
             List.of(
                     new Member(1, NODE.publicKey()),
