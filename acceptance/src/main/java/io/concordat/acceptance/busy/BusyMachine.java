@@ -29,6 +29,9 @@ public final class BusyMachine {
     /** A member without spare CPU stays behind under the load. It must be ready so long after the load has ended. */
     private static final int SETTLE_SECONDS = 90;
 
+    /** Longer than a leader waits with a move by default, even after a move that has failed. */
+    private static final int MOVES_SECONDS = 25;
+
     private final Path cluster;
     private final int groups;
     private final double scale;
@@ -167,6 +170,7 @@ public final class BusyMachine {
     }
 
     private String coldGroups() throws Exception {
+        awaitPlacedLeaders();
         ConcordatClient client = connectPatiently();
         Answers first = newLoad();
         shareCores(0);
@@ -182,6 +186,18 @@ public final class BusyMachine {
         double gap = first.longestGap(began);
         Timeline.sleep(2);
         return figures(before, gap, "\"answerSeconds\":%.1f", took);
+    }
+
+    /** Raft spreads the leaders of many groups soon after the start, and each such move begins a term. */
+    private void awaitPlacedLeaders() {
+        for (int round = 0; round < 4; round++) {
+            long views = members.views();
+            Timeline.sleep(MOVES_SECONDS);
+            if (members.views() == views) {
+                return;
+            }
+        }
+        throw new IllegalStateException("the leaders of idle groups keep changing");
     }
 
     /** Ends the load, and waits until the cluster has settled. */
