@@ -2,12 +2,14 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.change.internal.Rotation;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.faults.GreyEpisode;
 import io.concordat.simulation.internal.plan.GreyFault;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +47,16 @@ class HalfBrokenHostsTest {
     }
 
     @Test
+    void underRotationTheGroupGoesOnThroughTheTurnOfAWornDisk() {
+        ScriptedChanges script = healthy("pbft", Map.of(Rotation.KEY, "2s"));
+
+        // Its turn is the fourth, which covers the commands that the episode judges.
+        run(script, GreyFault.WORN_DISK, script.cluster.node(4));
+
+        assertThat(script.leader().monitor.term()).isGreaterThan(3);
+    }
+
+    @Test
     void theStatusShowsASyncWhileItHangs() {
         ScriptedChanges script = healthy("raft");
         SimulatedNode follower = follower(script);
@@ -57,9 +69,14 @@ class HalfBrokenHostsTest {
     }
 
     private static ScriptedChanges healthy(String protocol) {
+        return healthy(protocol, Map.of());
+    }
+
+    private static ScriptedChanges healthy(String protocol, Map<String, String> more) {
+        Map<String, String> settings = new TreeMap<>(more);
+        settings.put("snapshot.every-commands", "200");
         ScriptedChanges script = new ScriptedChanges(
-                ScriptedChanges.plan(
-                                protocol, protocol.equals("raft") ? 3 : 4, Map.of("snapshot.every-commands", "200"))
+                ScriptedChanges.plan(protocol, protocol.equals("raft") ? 3 : 4, settings)
                         .with(plan -> {
                             plan.changes = Set.of();
                             plan.greyFaults = Set.of(GreyFault.values());

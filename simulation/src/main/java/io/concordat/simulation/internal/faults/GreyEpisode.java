@@ -3,6 +3,7 @@ package io.concordat.simulation.internal.faults;
 import static io.concordat.simulation.internal.faults.FaultContext.MILLI;
 
 import io.concordat.api.Outcome;
+import io.concordat.change.internal.Rotation;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.simulation.internal.clients.SimulatedClient;
@@ -109,10 +110,18 @@ public final class GreyEpisode {
             invariants.goesOn(executed.get((int) (SETTLING_MILLIS / STEP_MILLIS)), newestExecuted(), SETTLING_MILLIS);
         } else if (!checks.broken()) {
             invariants.quorumServes(sample.sent, sample.executed, SETTLING_MILLIS);
-            invariants.quorumSetsThePace(sample.sent, sample.prompt, SYNC_MILLIS / 2);
+            if (!takesTurns()) {
+                invariants.quorumSetsThePace(sample.sent, sample.prompt, SYNC_MILLIS / 2);
+            }
         }
         GreyFaults.heal(cluster, kind, node);
         clients.forEach(client -> client.rest(false));
+    }
+
+    /** Then the broken host becomes the primary too, and sets the pace during its turn. */
+    private boolean takesTurns() {
+        return cluster.plan.protocol.name().equals("pbft")
+                && Rotation.intervalNanos(cluster.first().settings()) != Long.MAX_VALUE;
     }
 
     private long newestExecuted() {
