@@ -16,6 +16,9 @@ public final class MachineCpu {
     private @Nullable Cores shared;
     private int slowdown = 1;
     private long backlogUntil;
+    /** A machine has no capacity to work off a backlog while it shares its cores. */
+    private boolean keepsBacklog;
+
     private long untilWarm;
 
     public MachineCpu(VirtualTime time, int cores, Costs costs) {
@@ -49,7 +52,7 @@ public final class MachineCpu {
 
     /** Whether it is slowed down, or was until so recently that its queues may still be full. */
     public boolean isSlow() {
-        return slowdown > 1 || time.now() < backlogUntil;
+        return slowdown > 1 || keepsBacklog || time.now() < backlogUntil;
     }
 
     /** All work takes {@code factor} times as long; 1 ends the fault. */
@@ -60,6 +63,8 @@ public final class MachineCpu {
 
     /** It runs on {@code others} in place of its own cores; null ends the fault. */
     public void share(@Nullable Cores others) {
+        backlogUntil = keepsBacklog ? time.now() + BACKLOG_NANOS : backlogUntil;
+        keepsBacklog = others != null && isSlow();
         shared = others;
     }
 
@@ -70,7 +75,7 @@ public final class MachineCpu {
 
     /** Ends all faults. */
     public void heal() {
-        shared = null;
+        share(null);
         slowDown(1);
         untilWarm = 0;
     }
