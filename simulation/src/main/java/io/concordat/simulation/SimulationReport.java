@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -180,25 +182,39 @@ public final class SimulationReport {
 
         /**
          * The roles that a fault never met, one sentence each. A role counts only if the fault should have met it
-         * {@code expected} times or more, by the number of these faults and by the share of that role in all faults.
+         * {@code expected} times or more, by the number of these faults and the usual share of that role in others.
          */
         public List<String> missing(double expected) {
-            TreeMap<String, Long> met = new TreeMap<>();
-            counts.byRole.values().forEach(roles -> roles.forEach((role, times) -> met.merge(role, times, Long::sum)));
-            met.keySet().removeAll(NO_ROLES);
-            long all = sum(met.values());
+            Set<String> met = new TreeSet<>();
+            counts.byRole.values().forEach(roles -> met.addAll(roles.keySet()));
+            met.removeAll(NO_ROLES);
             List<String> lines = new ArrayList<>();
             counts.byRole.forEach((fault, roles) -> {
-                TreeMap<String, Long> replicas = new TreeMap<>(roles);
-                replicas.keySet().removeAll(NO_ROLES);
-                long hit = sum(replicas.values());
-                met.forEach((role, times) -> {
-                    if (!roles.containsKey(role) && (double) hit * times / all >= expected) {
+                long hit = replicas(roles);
+                for (String role : met) {
+                    if (!roles.containsKey(role) && hit * usualShare(role, fault) >= expected) {
                         lines.add("fault " + fault + " struck " + hit + " replicas, never a " + role);
                     }
-                });
+                }
             });
             return lines;
+        }
+
+        /** The median, because a few faults aim at certain moments, and so meet a rare role far more often. */
+        private double usualShare(String role, String except) {
+            double[] shares = counts.byRole.entrySet().stream()
+                    .filter(fault -> !fault.getKey().equals(except) && replicas(fault.getValue()) > 0)
+                    .mapToDouble(fault -> (double) fault.getValue().getOrDefault(role, 0L) / replicas(fault.getValue()))
+                    .sorted()
+                    .toArray();
+            return shares.length == 0 ? 0 : shares[shares.length / 2];
+        }
+
+        private static long replicas(Map<String, Long> byRole) {
+            return byRole.entrySet().stream()
+                    .filter(role -> !NO_ROLES.contains(role.getKey()))
+                    .mapToLong(Map.Entry::getValue)
+                    .sum();
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.internal.world.FaultCounts;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,19 @@ class FaultTallyTest {
     void aRoleThatAFaultMissedByChanceIsNotNamed() {
         struck(FaultKind.CRASH, "leader", 500);
         struck(FaultKind.CRASH, "recovery", 5);
+        struck(FaultKind.WIPE, "leader", 100);
+
+        assertThat(tally.missing(12)).isEmpty();
+    }
+
+    @Test
+    void aFaultThatAimsAtARoleDoesNotRaiseTheChancesOfTheOthers() {
+        struck(FaultKind.CRASH_MID_STEP, "recovery", 500);
+        struck(FaultKind.CRASH_MID_STEP, "leader", 500);
+        for (FaultKind blind : List.of(FaultKind.CRASH, FaultKind.PAUSE)) {
+            struck(blind, "leader", 500);
+            struck(blind, "recovery", 5);
+        }
         struck(FaultKind.WIPE, "leader", 100);
 
         assertThat(tally.missing(12)).isEmpty();
