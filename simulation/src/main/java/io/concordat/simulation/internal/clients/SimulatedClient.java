@@ -150,7 +150,7 @@ public final class SimulatedClient {
         return group;
     }
 
-    public boolean knows(int node) {
+    private boolean knows(int node) {
         return client().nodes().contains(node);
     }
 

@@ -256,11 +256,11 @@ public final class FaultInjector {
     private boolean transferLeadership(FaultKind kind) {
         SimulatedNode successor = context.chooseNode();
         SimulatedClient operator = clients.get(random.below(clients.size()));
-        if (!operator.up() || !operator.knows(successor.number)) {
+        if (!operator.up()) {
             return false;
         }
         context.count(kind, successor);
-        // The transfer may fail, and its answer may be lost: the invariants check everything that must hold.
+        // The transfer may be refused, as for a learner, or its answer lost. The invariants check all that must hold.
         CompletableFuture<?> unused =
                 Administration.through(operator.client()).transferLeadership(successor.number, Duration.ofSeconds(2));
         return true;
