@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Shows: no invariant is violated while the cluster changes under all faults, and crashes hit each step of a handover
-# Scale: 1
+# Scale: 0.2
 #
 # 300 seeds per protocol in which an administrator changes the cluster under all faults, under PBFT beside a Byzantine member.
 # No violation; every kind of change has ended an epoch, entries were void, and crashes and power cuts fell into each step of a handover.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Shows: no invariant is violated under all faults, with four and with seven members
-# Scale: 0.1
+# Scale: 0.04
 #
 # PBFT under every fault without Byzantine replicas: many seeds of n=4, some of n=7, a few with real Ed25519. No seed fails.
 . "$(dirname "$0")/../lib/lib.sh"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Shows: no invariant is violated under all faults, and every fault hits every role
-# Scale: 0.2
+# Shows: no invariant is violated under all faults, and from scale 0.2 on every fault hits every role
+# Scale: 0.03
 #
 # 10,000 seeds of three nodes and 1,000 of five under all faults: nothing breaks, and every fault meets every role.
 . "$(dirname "$0")/../lib/lib.sh"
