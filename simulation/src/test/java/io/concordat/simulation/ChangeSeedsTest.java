@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Clusters that change under all faults. {@code acceptance/run changing-seeds} runs hundreds of seeds. */
+/** Clusters that change under all faults. {@code .ci/nightly seeds} runs hundreds of seeds. */
 @Tag("seeds")
 class ChangeSeedsTest {
     private static final Duration SHORT = Duration.ofSeconds(4);
