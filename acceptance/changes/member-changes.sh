@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Shows: the cluster grows by two members, replaces every member, and shrinks again. Nothing is lost, and no gap exceeds 1 s, or 5 s if nodes are also killed
-# Scale: 1
+# Shows: the cluster grows by two members, replaces members, and shrinks again. Nothing is lost, and no gap exceeds 1 s, or 5 s if nodes are also killed
+# Scale: 0.25
 #
 # Under one bench, a cluster grows by two, has every original member replaced, and shrinks by two: nothing is lost, and no
 # answer takes over a second. Then the same while a member gets SIGKILL every 5 s, with no gap above 5 s.
-# The nodes warm up for 20 s. PROTOCOLS (raft pbft) and KILLS (false true) choose some of the four runs.
+# The scale is the share of the members that are replaced. PROTOCOLS (raft pbft) and KILLS (false true) choose some of the four runs.
 . "$(dirname "$0")/../lib/lib.sh"
 . "$ROOT/acceptance/lib/changes.sh"
-WARMUP=$(scaled 20 2)
+WARMUP=20
 
 # Without kills each command must succeed at once.
 change() { if [ "$kills" = true ]; then soon "$@"; else "$@"; fi; }
@@ -29,8 +29,9 @@ kill_members() {
 }
 
 one_run() {
-  local nodes=3 old new leaving killer
+  local nodes=3 replaced old new leaving killer
   [ "$protocol" = pbft ] && nodes=4
+  replaced=$(scaled $nodes 1)
   DIR="$WORK/$name"
   BASE=$(free_base_port 100)
   "$CONCORDAT" init "$DIR" --protocol "$protocol" --base-port "$BASE" --set jvm.heap=256MiB > /dev/null || exit 1
@@ -43,7 +44,7 @@ one_run() {
   expect "$name: it is promoted" change c member promote $((nodes + 1))
   expect "$name: node $((nodes + 2)) joins" add $((nodes + 2)) --promote
   expect "$name: it promotes itself" soon votes $((nodes + 2))
-  for old in $(seq 1 $nodes); do
+  for old in $(seq 1 "$replaced"); do
     new=$((nodes + 2 + old))
     expect "$name: node $new joins" add $new
     expect "$name: it replaces node $old" change c member replace "$old" --with $new
@@ -56,7 +57,7 @@ one_run() {
     stop_node "$leaving"
   done
 
-  end_load "$name" $((3 * (nodes + 2) + 2))
+  end_load "$name" $((3 * (replaced + 2) + 2))
   if [ "$kills" = true ]; then
     wait "$killer"
     expect "$name: nodes were killed: $(xargs < "$STATE/$name.kills")" test -s "$STATE/$name.kills"

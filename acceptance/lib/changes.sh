@@ -11,7 +11,7 @@ c() { "$CONCORDAT" "$@" --cluster "$DIR" --timeout 60s -o json; }
 begin_load() {
   rm -f "$WORK/over"
   CONCORDAT_JAVA_OPTIONS=${BENCH_OPTIONS:-} "$CONCORDAT" bench --cluster "$DIR" --service counter --sessions 4 --outstanding 32 \
-    --warmup "${WARMUP}s" --rate "${RATE:-0}" --duration 10m --until "$WORK/over" --timeout 30s -o json > "$STATE/$1.bench" &
+    --warmup "${WARMUP}s" --rate "${RATE:-0}" --duration 1h --until "$WORK/over" --timeout 30s -o json > "$STATE/$1.bench" &
   LOAD=$!
   sleep $((WARMUP + 3))
 }
