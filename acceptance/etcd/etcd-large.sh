@@ -23,6 +23,8 @@ clients() {
 
 part_etcd() { clients etcd bulkLoad fill largeReads largeDelete fullOfSmallKeys halfRequests; }
 
+has_slow_readers() { "$CONCORDAT" status --cluster "$WORK/ports" -o json | jq -es 'any(.slowReaders > 0)'; }
+
 part_ports() {
   clients fill fill
   mkfifo "$WORK/go"
@@ -32,13 +34,15 @@ part_ports() {
   until grep -q connected "$STATE/flood"; do kill -0 "$flood" && sleep 0.5 || exit 1; done
   echo >&3
   clients bulk bulkLoad
+  # A client is cut off when the node has no room for its replies, or 30 s after the kernel's buffer for it has filled.
+  expect "clients that do not read are disconnected" within 180 has_slow_readers
+  clients bulk-again bulkLoad
   exec 3>&-
   expect "the flood comes to its end" wait "$flood"
   "$CONCORDAT" status --cluster "$WORK/ports" -o json > "$STATE/status"
   tail -n 1 "$STATE/flood" | jq -c --slurpfile etcd "$STATE/bulk" --slurpfile status "$STATE/status" \
     '. + {etcd: $etcd[0].bulkLoad} + ($status[0] | {framesWithoutRoom, slowReaders})' > "$STATE/ports"
   expect "requests without room are refused as BUSY" jq -e '.refusedBUSY > 0' "$STATE/ports"
-  expect "clients that do not read are disconnected" jq -e '.slowReaders > 0' "$STATE/ports"
   expect "a correct client is served meanwhile" jq -e '.correctWrites > 0 and (keys | any(startswith("wrong")) | not)' "$STATE/ports"
 }
 

@@ -42,6 +42,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
@@ -163,17 +164,25 @@ public final class PortFlood {
         senders.forEach(sender -> sender.writeAndFlush(begun.duplicate()));
     }
 
-    /** Each asks for lists of all counters. */
+    /**
+     * Each asks for lists of all counters, and then for one more every second. The node notices nothing until the
+     * kernel's buffer for the socket is full, and it refuses most of the first burst as BUSY.
+     */
     private void askWithoutReading(List<Channel> readers) {
         Bytes list = Bytes.concat(
                 Services.prefix("counter"),
                 CounterMessages.encode(new CounterMessages.CounterList.Request(Bytes.EMPTY, Bytes.EMPTY)));
         for (Channel reader : readers) {
             reader.config().setAutoRead(false);
-            for (int id = 1; id <= LISTS_EACH; id++) {
-                Bytes header = Protobuf.encode(ClientWire.Query.newBuilder().setId(id));
+            AtomicInteger ids = new AtomicInteger();
+            Runnable ask = () -> {
+                Bytes header = Protobuf.encode(ClientWire.Query.newBuilder().setId(ids.incrementAndGet()));
                 reader.writeAndFlush(wire(Frame.of(Frame.Kind.QUERY, 0, header, list)));
+            };
+            for (int i = 0; i < LISTS_EACH; i++) {
+                ask.run();
             }
+            reader.eventLoop().scheduleWithFixedDelay(ask, 1, 1, TimeUnit.SECONDS);
         }
     }
 
