@@ -4,6 +4,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.client.Administration;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.StatePoint;
@@ -69,6 +70,7 @@ public final class SimulatedClient {
     private @Nullable ClientSession session;
     private long timeToLive;
     private long pausedUntil;
+    private final List<CompletableFuture<?>> transfers = new ArrayList<>();
     private @Nullable SimulatedServiceClient services;
     private @Nullable SimulatedLimiterClient limiter;
     private @Nullable StaleReader staleReader;
@@ -189,6 +191,7 @@ public final class SimulatedClient {
         Incarnation next = new Incarnation(machine, incarnation.number() + 1, name());
         incarnation = next;
         pausedUntil = 0;
+        transfers.clear();
         inFlight = 0;
         session = null;
         opening = false;
@@ -240,6 +243,15 @@ public final class SimulatedClient {
     /** Tasks that a pause has delayed run at this time, also after the end of the faults. */
     public long pausedUntil() {
         return pausedUntil;
+    }
+
+    /** The transfer may be refused, as for a learner, or its answer lost. The invariants check all that must hold. */
+    public void transferLeadership(int node) {
+        transfers.add(Administration.through(client()).transferLeadership(node, Duration.ofSeconds(2)));
+    }
+
+    public boolean transfersLeadership() {
+        return up() && !transfers.stream().allMatch(CompletableFuture::isDone);
     }
 
     /** Opens many sessions at once, sends all commands in each, and closes them. */

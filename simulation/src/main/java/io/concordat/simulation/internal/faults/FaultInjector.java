@@ -260,9 +260,7 @@ public final class FaultInjector {
             return false;
         }
         context.count(kind, successor);
-        // The transfer may be refused, as for a learner, or its answer lost. The invariants check all that must hold.
-        CompletableFuture<?> unused =
-                Administration.through(operator.client()).transferLeadership(successor.number, Duration.ofSeconds(2));
+        operator.transferLeadership(successor.number);
         return true;
     }
 

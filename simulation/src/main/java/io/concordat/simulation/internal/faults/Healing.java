@@ -308,12 +308,14 @@ public final class Healing {
     }
 
     /**
-     * Faults leave something behind: a hanging write returns late, a frame on a slow link arrives late, and a
-     * connection may still lead to an ended incarnation. Until this has passed, a view of a correct primary may
-     * fail. What lasts longer than its bound is not a remnant, and the cluster must cope with it.
+     * Faults leave something behind: a hanging write returns late, a frame on a slow link arrives late, a
+     * connection may still lead to an ended incarnation, and a transfer of leadership may still dismiss one primary
+     * after another. Until this has passed, a view of a correct primary may fail. What lasts longer than its
+     * bound is not a remnant, and the cluster must cope with it.
      */
     private void awaitRemnants() {
         awaitLateEffects();
+        awaitRemnant(() -> clients.stream().noneMatch(SimulatedClient::transfersLeadership));
         long decided = nodes().stream().mapToLong(this::executed).max().orElse(0);
         awaitRemnant(() -> connected() && nodes().stream().allMatch(n -> !n.votes() || executed(n) >= decided));
     }
