@@ -80,11 +80,11 @@ final class Generation {
         }
     }
 
-    /** As {@code restore} and {@code recover}. The power fails as soon as the command has returned. */
-    void continueFrom(SavedStates states, long floor) throws IOException {
+    /** As {@code restore} and {@code recover} of the release with this revision. The power fails right afterwards. */
+    void continueFrom(SavedStates states, long floor, int revision) throws IOException {
         SortedMap<Integer, Signer> signers = new TreeMap<>();
         members.forEach(member -> signers.put(member.number, member.key));
-        Configuration next = RestoreFloor.keptIn(first.next(), floor);
+        Configuration next = RestoreFloor.keptIn(first.next(), floor).withRevision(revision);
         for (GroupDefinition group : next.groups()) {
             RestoredGroup restored = new RestoredGroup(
                     origin.forGroup(group.id(), 0),

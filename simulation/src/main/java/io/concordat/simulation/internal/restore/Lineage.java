@@ -303,7 +303,9 @@ public final class Lineage {
             backups.clear();
         }
         cluster = new Generation(world, number, wanted);
-        cluster.continueFrom(states, floor);
+        // In a cluster that release 0.4 has restored, the log of a later group begins at 0, and not above a floor.
+        boolean byOldRelease = wanted.revision() < Revisions.GROUP_TYPES && random.chance(0.5);
+        cluster.continueFrom(states, floor, byOldRelease ? Revisions.GROUP_TYPES - 1 : Revisions.NEWEST);
         locks.newCluster(floor);
         listener.newCluster();
     }
