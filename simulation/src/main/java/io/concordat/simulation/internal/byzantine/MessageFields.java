@@ -262,7 +262,8 @@ final class MessageFields {
                 descend(path, values[i], change);
                 continue;
             }
-            if (values[i] instanceof SortedMap<?, ?> map) {
+            Object attacked = Placeholders.filled(values[i], shape.components[i].getGenericType());
+            if (attacked instanceof SortedMap<?, ?> map) {
                 UnaryOperator<@Nullable Object> asMap = other -> {
                     Object changed = other instanceof List<?> entries ? MapEntry.toMap(entries, map) : null;
                     return changed == null ? null : change.apply(changed);
@@ -274,19 +275,16 @@ final class MessageFields {
             Type elements = shape.components[i].getGenericType() instanceof ParameterizedType list
                     ? list.getActualTypeArguments()[0]
                     : null;
-            found.add(new Field(path + "." + name, shape.omittable(i), elements, values[i], change));
-            descend(path + "." + name, values[i], change);
+            found.add(new Field(path + "." + name, shape.omittable(i), elements, attacked, change));
+            descend(path + "." + name, attacked, change);
         }
     }
 
     private void protobuf(String path, com.google.protobuf.Message message, UnaryOperator<@Nullable Object> rebuild) {
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-            Object value = message.getField(field);
+            Object value = Placeholders.filled(message, field);
             if (value instanceof ByteString bytes) {
                 value = Protobuf.bytes(bytes);
-            } else if (field.isMapField() && message.getRepeatedFieldCount(field) == 0) {
-                // An empty map would have no key and no value to change.
-                value = List.of(message.toBuilder().newBuilderForField(field).build());
             }
             UnaryOperator<@Nullable Object> change = other -> rebuild.apply(message.toBuilder()
                     .setField(field, other instanceof Bytes bytes ? Protobuf.string(bytes) : other)

@@ -29,6 +29,7 @@ import io.concordat.simulation.internal.byzantine.MessageFields.BundleContents;
 import io.concordat.simulation.internal.byzantine.MessageFields.Field;
 import io.concordat.simulation.internal.byzantine.MessageFields.Framed;
 import io.concordat.transport.Frame;
+import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -104,6 +105,19 @@ class AnyFieldTest {
         assertThat(ByteReader.all(changed.joinedPayload(), NodeReport::decode).settledIn(1))
                 .isTrue();
         assertThat(AnyFieldAdversary.fields()).contains("AdminReply.payload.groups.value.settled");
+    }
+
+    @Test
+    void anEmptyListOrMapHasAnElementToChange() {
+        Abilities none = new Abilities(2, new TreeMap<>(), new TreeMap<>());
+        assertThat(((Abilities) changed(none, "Abilities.services.key", "lock")).services())
+                .containsOnlyKeys("lock");
+
+        assertThat(MessageFields.of(
+                        CertificateStatus.getDefaultInstance(), new SeededRandom(1), MessageFields.Sealing.NONE))
+                .filteredOn(field -> field.name().equals("issuers"))
+                .extracting(Field::value)
+                .containsExactly(List.of(0L));
     }
 
     private static Object changed(Object message, String path, Object value) {
