@@ -4,7 +4,7 @@
 #
 # The general adversary: 300 seeds per protocol under all faults with a client that changes any field of its requests, and under
 # PBFT with a replica that changes any field of anything it sends. No violation. At scale 1 every field was changed, or a part of it.
-# Members rarely send reports and configurations, so chance may spare up to ten of their fields. The result names all unchanged fields.
+# Members rarely answer an administrator, so chance may spare up to ten fields of those answers. The result names all unchanged fields.
 . "$(dirname "$0")/../lib/lib.sh"
 SEEDS=$(scaled 300 20)
 
@@ -21,5 +21,5 @@ last() { cat "$STATE/$1" "$STATE/$1.last" 2> /dev/null | tail -n 1; }
 UNCHANGED=$(last pbft | sed -nE 's/.*"unchangedFields":\[([^]]*)\].*/\1/p' | tr -d '"')
 spared() { last pbft | jq -c '(.changedFields | keys) as $changed | .unchangedFields | map(select(. as $field | $changed | all(startswith($field + ".") | not)))'; }
 [ "$SCALE" = 1 ] && expect "the fields were changed (not: $(spared))" \
-  jq -e 'length <= 10 and all(test("^(AdminReply.payload|Epochs.update.configuration)[.]"))' <<< "$(spared)"
+  jq -e 'length <= 10 and all(startswith("AdminReply.payload."))' <<< "$(spared)"
 finish "{\"seeds\":$SEEDS,\"failures\":[$(last raft | json failures),$(last pbft | json failures)],\"fields\":$(last pbft | json fields),\"unchangedFields\":\"$UNCHANGED\"}"

@@ -32,13 +32,13 @@ record ConfigurationContents(
     @Nullable
     Configuration configuration() {
         try {
-            Bytes first = Configuration.first(roster, clients, groups, settings, revision)
-                    .encode();
+            Configuration plain = Configuration.first(roster, clients, groups, settings, revision);
+            Bytes first = plain.encode();
             return Configuration.decode(new ByteWriter(first.length())
                     .u8(first.get(0))
                     .u64(epoch)
                     .u32(revision)
-                    .u32(lastNode)
+                    .u32(Math.max(lastNode, plain.lastNode())) // a member with a greater number raises it
                     .raw(first.slice(HEAD_BYTES, first.length() - HEAD_BYTES))
                     .toBytes());
         } catch (IllegalArgumentException | MalformedException e) {

@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -263,7 +263,7 @@ final class MessageFields {
                 continue;
             }
             Object attacked = Placeholders.filled(values[i], shape.components[i].getGenericType());
-            if (attacked instanceof SortedMap<?, ?> map) {
+            if (attacked instanceof Map<?, ?> map) {
                 UnaryOperator<@Nullable Object> asMap = other -> {
                     Object changed = other instanceof List<?> entries ? MapEntry.toMap(entries, map) : null;
                     return changed == null ? null : change.apply(changed);

@@ -7,7 +7,6 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +47,6 @@ final class Placeholders {
         if (first == null || last == null) {
             return null;
         }
-        return collection.getRawType() == SortedMap.class ? new TreeMap<>(Map.of(first, last)) : List.of(first);
+        return parts.length == 2 ? new TreeMap<>(Map.of(first, last)) : List.of(first);
     }
 }

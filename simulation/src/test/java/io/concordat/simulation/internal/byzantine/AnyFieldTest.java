@@ -16,6 +16,7 @@ import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Proposal;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
+import io.concordat.memory.internal.GroupUse;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.pbft.PbftMessage.Fetch;
 import io.concordat.pbft.PbftMessage.Forward;
@@ -118,6 +119,22 @@ class AnyFieldTest {
                 .filteredOn(field -> field.name().equals("issuers"))
                 .extracting(Field::value)
                 .containsExactly(List.of(0L));
+    }
+
+    @Test
+    void theEntriesOfAnUnsortedMapAreAttacked() {
+        Bytes key = Bytes.utf8("key");
+        GroupUse use = new GroupUse(9, Map.of(key, 5L), 0);
+
+        assertThat(changed(use, "GroupUse.ofKeys.value", 6L)).isEqualTo(new GroupUse(9, Map.of(key, 6L), 0));
+        assertThat(changed(GroupUse.NONE, "GroupUse.ofKeys.key", key)).isEqualTo(new GroupUse(0, Map.of(key, 0L), 0));
+    }
+
+    @Test
+    void aMemberCanGetANumberThatWasNeverGivenOut() {
+        Configuration changed = (Configuration) changed(CONFIGURATION, "Configuration.roster.members.node", 9);
+
+        assertThat(changed.roster().member(9)).isPresent();
     }
 
     private static Object changed(Object message, String path, Object value) {
