@@ -72,7 +72,11 @@ public record Nemesis(
 
         /** One that is over at once. */
         static Fault momentary(String target) {
-            return new Fault(target, NOTHING);
+            return momentary(target, 0);
+        }
+
+        static Fault momentary(String target, int signs) {
+            return new Fault(target, NOTHING, () -> signs);
         }
 
         boolean momentary() {

@@ -37,9 +37,10 @@ final class RequestFaults {
                     context.cluster().transfer(next, TRANSFER_TIMEOUT).ifPresent(leaders::add);
                 }
             }
+            // Clients hardly notice an orderly transfer, so each new leader is a sign.
             return leaders.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(Fault.momentary("leadership to " + NemesisContext.names(leaders)));
+                    : Optional.of(Fault.momentary("leadership to " + NemesisContext.names(leaders), leaders.size()));
         };
         return Nemesis.of("transfer", "transfers leadership to other nodes, four times in a row", injection)
                 .withTargets("one", "furthest")

@@ -91,6 +91,10 @@ class ShortRunTest {
             assertThat(result.counts().values())
                     .allMatch(count -> count.answered() > 0)
                     .anyMatch(count -> count.fired() > 0 && count.answered() > MIN_ANSWERED / 10);
+            FaultImpact.Count transfers = result.counts().get("transfer");
+            if (transfers != null) {
+                assertThat(transfers.signs()).as("transfers that took effect").isPositive();
+            }
             leavesEverythingBehind(result);
         }
     }
