@@ -30,6 +30,8 @@ class ShortRunTest {
     /** Far fewer than a quiet machine answers. */
     private static final int MIN_ANSWERED = 100;
 
+    private static final List<String> HARDLY_NOTICED = List.of("transfer", "cpu");
+
     @RegisterExtension
     static final ClusterUnderTest RAFT = ClusterUnderTest.of("raft", 3).lasting(TIME);
 
@@ -51,7 +53,7 @@ class ShortRunTest {
             delimiter = ' ',
             value = {
                 "counter kill:leader,partition:leader kill:leader,partition",
-                "lock pause,transfer,client-pause byzantine,client-pause",
+                "lock pause,transfer,cpu,client-pause byzantine,client-pause",
                 "shared-lock kill,client-crash partition,client-pause",
                 "permits partition,client-pause kill,client-crash",
                 "counter wipe,kill wipe,kill",
@@ -91,10 +93,9 @@ class ShortRunTest {
             assertThat(result.counts().values())
                     .allMatch(count -> count.answered() > 0)
                     .anyMatch(count -> count.fired() > 0 && count.answered() > MIN_ANSWERED / 10);
-            FaultImpact.Count transfers = result.counts().get("transfer");
-            if (transfers != null) {
-                assertThat(transfers.signs()).as("transfers that took effect").isPositive();
-            }
+            assertThat(result.counts().entrySet())
+                    .filteredOn(fault -> HARDLY_NOTICED.contains(fault.getKey()))
+                    .allMatch(fault -> fault.getValue().signs() > 0, "left signs");
             leavesEverythingBehind(result);
         }
     }
