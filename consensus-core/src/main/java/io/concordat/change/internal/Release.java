@@ -3,7 +3,7 @@ package io.concordat.change.internal;
 /** The number of this build, which nodes report in their status. */
 public final class Release {
     /** The version of the Maven artifacts; a test compares the two. */
-    public static final String NUMBER = "0.13.0";
+    public static final String NUMBER = "0.14.0";
 
     private Release() {}
 
