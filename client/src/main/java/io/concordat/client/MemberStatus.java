@@ -2,10 +2,10 @@ package io.concordat.client;
 
 import io.concordat.api.Condition;
 import io.concordat.client.internal.Futures;
+import io.concordat.runtime.internal.ReportedConditions;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** What one node reports about one group. Under PBFT a single report proves nothing. Immutable. */
@@ -65,12 +65,11 @@ public final class MemberStatus {
         return leader() != 0 && !role().equals("recovery") && reply.getConditionsCount() == 0;
     }
 
-    /** Why the member is not ready. */
+    /** Why the member is not ready, and its {@linkplain Condition#isWarning warnings}. */
     public List<Condition> conditions() {
-        return new TreeMap<>(reply.getConditionsMap())
-                .entrySet().stream()
-                        .map(each -> new Condition(group, each.getKey(), each.getValue()))
-                        .toList();
+        return ReportedConditions.of(reply).entrySet().stream()
+                .map(each -> new Condition(group, each.getKey(), each.getValue()))
+                .toList();
     }
 
     /** As {@link io.concordat.api.GroupStatus#role}. */

@@ -1,7 +1,9 @@
 package io.concordat.api;
 
+import java.util.Set;
+
 /**
- * A reason why a member is not ready to serve a group.
+ * A reason why a member is not ready to serve a group, or a {@linkplain #isWarning warning} for its operator.
  *
  * @param code one of the constants of this class; later versions may add codes
  * @param message the details, for an operator
@@ -43,6 +45,19 @@ public record Condition(String group, String code, String message) {
     public static final String CLOSED = "closed";
     /** The node waits for its peers, to form a cluster or to join one. */
     public static final String FORMING = "forming";
+
+    /**
+     * A warning: the durable store has checkpoints that another data directory has written, so this one may be an
+     * older copy. The member keeps them until an operator gives them up.
+     */
+    public static final String OTHER_LOG = "other-log";
+
+    private static final Set<String> WARNINGS = Set.of(OTHER_LOG);
+
+    /** Whether the member is ready despite this condition. An operator should still act. */
+    public boolean isWarning() {
+        return WARNINGS.contains(code);
+    }
 
     @Override
     public String toString() {

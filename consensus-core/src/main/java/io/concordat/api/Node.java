@@ -86,14 +86,14 @@ public interface Node extends AutoCloseable {
         throw new UnsupportedOperationException(getClass().getName() + " runs no tasks");
     }
 
-    /** Why this node is not ready, for all its groups; empty if it is ready. Never blocks. */
+    /** Why this node is not ready, and its {@linkplain Condition#isWarning warnings}, for all groups. Never blocks. */
     default List<Condition> conditions() {
         return List.of();
     }
 
     /** Whether this node is able to serve all its groups. Never blocks. */
     default boolean ready() {
-        return conditions().isEmpty();
+        return conditions().stream().allMatch(Condition::isWarning);
     }
 
     /**

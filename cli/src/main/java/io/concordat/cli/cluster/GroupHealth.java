@@ -9,6 +9,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.remote.Protocols;
+import io.concordat.runtime.internal.ReportedConditions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,8 +63,7 @@ record GroupHealth(@Nullable CommandFailed failure, List<Reported> conditions) {
                     .answers()
                     .forEach((node, answer) -> {
                         if (answer.status() != null) {
-                            answer.status()
-                                    .getConditionsMap()
+                            ReportedConditions.of(answer.status())
                                     .forEach((code, message) -> reported.add(new Reported(
                                             node,
                                             MemberNames.of(client.history(), node),

@@ -22,7 +22,7 @@ record HealthReport(String status, Map<String, Object> details) {
     private static HealthReport ofMembers(List<Node> nodes) {
         List<Condition> conditions =
                 nodes.stream().flatMap(node -> node.conditions().stream()).toList();
-        String status = conditions.isEmpty() ? "UP" : "OUT_OF_SERVICE";
+        String status = conditions.stream().allMatch(Condition::isWarning) ? "UP" : "OUT_OF_SERVICE";
         if (conditions.stream().map(Condition::code).anyMatch(NEEDS_OPERATOR::contains)) {
             status = "DOWN";
         }

@@ -5,7 +5,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,17 @@ import org.jspecify.annotations.Nullable;
 public final class Conditions {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile SortedMap<String, String> raised = Collections.emptySortedMap();
+    private final SortedMap<String, String> warnings = new ConcurrentSkipListMap<>();
+
+    /** Raises a condition that {@linkplain Condition#isWarning is a warning}, or with null clears it. */
+    public void warn(String code, @Nullable String message) {
+        warnings.compute(code, (same, before) -> message);
+    }
+
+    /** The messages by their codes. They leave the replica ready, so {@link #all} lacks them. */
+    public SortedMap<String, String> warnings() {
+        return Collections.unmodifiableSortedMap(warnings);
+    }
 
     /** Raises a condition, or replaces its message. */
     public void raise(String code, String message) {
@@ -51,9 +64,9 @@ public final class Conditions {
         return raised;
     }
 
-    /** By their codes. */
+    /** By their codes, with the warnings last. */
     public List<Condition> of(String group) {
-        return raised.entrySet().stream()
+        return Stream.concat(raised.entrySet().stream(), warnings.entrySet().stream())
                 .map(entry -> new Condition(group, entry.getKey(), entry.getValue()))
                 .toList();
     }

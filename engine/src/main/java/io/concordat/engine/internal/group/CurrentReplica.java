@@ -114,6 +114,7 @@ public final class CurrentReplica {
         return now == null
                 ? NoReplica.status(parts.node, parts.name, parts.conditions.all()).toBuilder()
                         .setAppliedIndex(retiredAt)
+                        .putAllWarnings(parts.conditions.warnings())
                         .build()
                 : now.metrics();
     }

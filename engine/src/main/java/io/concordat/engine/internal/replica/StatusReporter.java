@@ -156,7 +156,8 @@ final class StatusReporter {
                 .setCatchUpIndex(readiness.catchUpIndex())
                 .setLastIndex(status.lastIndex())
                 .setAppliedIndex(applied)
-                .putAllConditions(context.conditions().all());
+                .putAllConditions(context.conditions().all())
+                .putAllWarnings(context.conditions().warnings());
     }
 
     private StatusReply.Builder metrics(Protocol.Status status) {

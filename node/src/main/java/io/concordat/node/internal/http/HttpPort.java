@@ -14,6 +14,7 @@ import io.concordat.node.internal.http.SingleRequest.Answer;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.meters.DiskSpace;
 import io.concordat.runtime.internal.PortBudget;
+import io.concordat.runtime.internal.ReportedConditions;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -93,8 +94,10 @@ public final class HttpPort implements AutoCloseable {
     }
 
     private static Answer ready(HostedNode node) {
-        List<String> waiting =
-                node.conditions().stream().map(Condition::toString).toList();
+        List<String> waiting = node.conditions().stream()
+                .filter(each -> !each.isWarning())
+                .map(Condition::toString)
+                .toList();
         return waiting.isEmpty() ? Answer.text(200, "ready") : Answer.text(503, String.join("\n", waiting));
     }
 
@@ -109,7 +112,7 @@ public final class HttpPort implements AutoCloseable {
             group.put("commitIndex", status.getCommitIndex());
             group.put("appliedIndex", status.getAppliedIndex());
             group.put("ready", status.getConditionsCount() == 0);
-            group.put("conditions", status.getConditionsMap());
+            group.put("conditions", ReportedConditions.of(status));
             if (!status.getLastViewChange().isEmpty()) {
                 group.put("lastViewChange", status.getLastViewChange());
             }

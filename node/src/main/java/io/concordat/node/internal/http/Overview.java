@@ -8,6 +8,7 @@ import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.Redundancy;
 import io.concordat.node.Json;
 import io.concordat.node.internal.meters.DiskSpace;
+import io.concordat.runtime.internal.ReportedConditions;
 import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.netty.util.NetUtil;
@@ -168,11 +169,10 @@ record Overview(
 
     private void addWarnings(MemberReport report, StatusReply status, Set<String> warnings) {
         String where = "Node " + shown(report.node()) + ", group " + report.group() + ": ";
-        new TreeMap<>(status.getConditionsMap())
-                .entrySet().stream()
-                        .limit(MOST_CONDITIONS)
-                        .map(each -> cut(each.getKey(), LONGEST_WORD) + ": " + cut(each.getValue(), LONGEST_TEXT))
-                        .forEach(condition -> warnings.add(where + condition));
+        ReportedConditions.of(status).entrySet().stream()
+                .limit(MOST_CONDITIONS)
+                .map(each -> cut(each.getKey(), LONGEST_WORD) + ": " + cut(each.getValue(), LONGEST_TEXT))
+                .forEach(condition -> warnings.add(where + condition));
         if (report.node() == self && !status.getStateWarning().isEmpty()) {
             warnings.add(status.getStateWarning());
         }

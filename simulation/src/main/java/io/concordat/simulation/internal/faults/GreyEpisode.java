@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.faults;
 
 import static io.concordat.simulation.internal.faults.FaultContext.MILLI;
 
+import io.concordat.api.Condition;
 import io.concordat.api.Outcome;
 import io.concordat.change.internal.Rotation;
 import io.concordat.error.ErrorCode;
@@ -71,7 +72,7 @@ public final class GreyEpisode {
     boolean awaitReadiness() {
         for (long passed = 0; passed < LONGEST_START_MILLIS && !checks.broken(); passed += STEP_MILLIS) {
             if (cluster.nodes.stream().allMatch(node -> node.host()
-                    .filter(host -> host.conditions().isEmpty())
+                    .filter(host -> host.conditions().stream().allMatch(Condition::isWarning))
                     .isPresent())) {
                 return true;
             }
