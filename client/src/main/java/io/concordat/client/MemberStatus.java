@@ -2,7 +2,7 @@ package io.concordat.client;
 
 import io.concordat.api.Condition;
 import io.concordat.client.internal.Futures;
-import io.concordat.runtime.internal.ReportedConditions;
+import io.concordat.runtime.internal.StatusConditions;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +67,7 @@ public final class MemberStatus {
 
     /** Why the member is not ready, and its {@linkplain Condition#isWarning warnings}. */
     public List<Condition> conditions() {
-        return ReportedConditions.of(reply).entrySet().stream()
+        return StatusConditions.of(reply).entrySet().stream()
                 .map(each -> new Condition(group, each.getKey(), each.getValue()))
                 .toList();
     }

@@ -9,7 +9,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.remote.Protocols;
-import io.concordat.runtime.internal.ReportedConditions;
+import io.concordat.runtime.internal.StatusConditions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ record GroupHealth(@Nullable CommandFailed failure, List<Reported> conditions) {
                     .answers()
                     .forEach((node, answer) -> {
                         if (answer.status() != null) {
-                            ReportedConditions.of(answer.status())
+                            StatusConditions.of(answer.status())
                                     .forEach((code, message) -> reported.add(new Reported(
                                             node,
                                             MemberNames.of(client.history(), node),

@@ -14,7 +14,7 @@ import io.concordat.node.internal.http.SingleRequest.Answer;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.meters.DiskSpace;
 import io.concordat.runtime.internal.PortBudget;
-import io.concordat.runtime.internal.ReportedConditions;
+import io.concordat.runtime.internal.StatusConditions;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -112,7 +112,7 @@ public final class HttpPort implements AutoCloseable {
             group.put("commitIndex", status.getCommitIndex());
             group.put("appliedIndex", status.getAppliedIndex());
             group.put("ready", status.getConditionsCount() == 0);
-            group.put("conditions", ReportedConditions.of(status));
+            group.put("conditions", StatusConditions.of(status));
             if (!status.getLastViewChange().isEmpty()) {
                 group.put("lastViewChange", status.getLastViewChange());
             }

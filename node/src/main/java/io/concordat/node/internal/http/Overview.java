@@ -8,7 +8,7 @@ import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.Redundancy;
 import io.concordat.node.Json;
 import io.concordat.node.internal.meters.DiskSpace;
-import io.concordat.runtime.internal.ReportedConditions;
+import io.concordat.runtime.internal.StatusConditions;
 import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.netty.util.NetUtil;
@@ -169,7 +169,7 @@ record Overview(
 
     private void addWarnings(MemberReport report, StatusReply status, Set<String> warnings) {
         String where = "Node " + shown(report.node()) + ", group " + report.group() + ": ";
-        ReportedConditions.of(status).entrySet().stream()
+        StatusConditions.of(status).entrySet().stream()
                 .limit(MOST_CONDITIONS)
                 .map(each -> cut(each.getKey(), LONGEST_WORD) + ": " + cut(each.getValue(), LONGEST_TEXT))
                 .forEach(condition -> warnings.add(where + condition));

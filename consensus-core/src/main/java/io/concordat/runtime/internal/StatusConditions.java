@@ -4,9 +4,9 @@ import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The conditions in a member's status. Warnings travel apart, because old clients avoid a member that has any other. */
-public final class ReportedConditions {
-    private ReportedConditions() {}
+/** The conditions in a member's status. Warnings travel apart, or old clients would avoid the member. */
+public final class StatusConditions {
+    private StatusConditions() {}
 
     /** The messages by their codes, including the warnings. */
     public static SortedMap<String, String> of(StatusReply status) {
