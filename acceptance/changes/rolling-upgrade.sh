@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# Shows: nodes of a release from 0.2 to 0.12 are upgraded one by one, and no command fails; needs the git history or `RELEASE_HOME`
+# Shows: nodes of a release from 0.2 to 0.13 are upgraded one by one, and no command fails; needs the git history or `RELEASE_HOME`
 # Scale: 1
 #
 # The nodes of a release are replaced by this build one by one, and `upgrade` follows. A bench of the release and one of
 # this build run meanwhile: no command fails. The release is built from the history, unless RELEASE_HOME names a
 # checkout or an unpacked archive of it.
-#   [RELEASE=0.12|0.11|0.10|0.9|0.8|0.7|0.6|0.5|0.4|0.3|0.2] [RELEASE_HOME=DIR] [PROTOCOLS="raft pbft"] acceptance/run rolling-upgrade
+#   [RELEASE=0.13|0.12|0.11|0.10|0.9|0.8|0.7|0.6|0.5|0.4|0.3|0.2] [RELEASE_HOME=DIR] [PROTOCOLS="raft pbft"] acceptance/run rolling-upgrade
 . "$(dirname "$0")/../lib/lib.sh"
 . "$ROOT/acceptance/lib/changes.sh"
 WARMUP=$(scaled 10 2)
-RELEASE=${RELEASE:-0.12}
-[[ $RELEASE = 0.[2-9] || $RELEASE = 0.1[0-2] ]] || { say "RELEASE is one of 0.2 to 0.12, not $RELEASE"; exit 2; }
+RELEASE=${RELEASE:-0.13}
+[[ $RELEASE = 0.[2-9] || $RELEASE = 0.1[0-3] ]] || { say "RELEASE is one of 0.2 to 0.13, not $RELEASE"; exit 2; }
 read -r commit revision < <(tr -d '`' < "$ROOT/docs/operate/upgrade.md" \
   | awk -F ' *[|] *' -v release="$RELEASE" '$2 == release "" { print $3, $5; exit }')
 if [ -z "${RELEASE_HOME:-}" ]; then

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
-/** What releases 0.3 to 0.12 have offered to applications. If this test fails, add and deprecate instead. */
+/** What releases 0.3 to 0.13 have offered to applications. If this test fails, add and deprecate instead. */
 class ReleasedStarterTest {
     private static final Path META_INF = Path.of("src/main/resources/META-INF");
 

@@ -121,6 +121,14 @@ final class Sample implements AutoCloseable {
         return release(name) >= 7 && release(name) <= 9;
     }
 
+    private boolean hasMovedGroup() {
+        return release(name) == 11 || release(name) == 12;
+    }
+
+    boolean hasParties() {
+        return release(name) >= 13;
+    }
+
     boolean hasEtcdUsers() {
         return release(name) >= 4 && release(name) <= 6;
     }
@@ -175,16 +183,28 @@ final class Sample implements AutoCloseable {
             stores.add(visitors);
             builder.host("visitors", () -> new Visitors(visitors, fixed));
         }
-        if (release(name) >= 10) {
+        if (hasParties()) {
+            hostParties(builder, home);
+        } else if (release(name) >= 10) {
             RocksDbStore parcels = new RocksDbStore(home.resolveSibling(home.getFileName() + "-parcels"));
             stores.add(parcels);
             builder.host("parcels", () -> new Parcels(null)).host("stored-parcels", () -> new Parcels(parcels));
         }
-        if (release(name) >= 11) {
+        if (hasMovedGroup()) {
             hostOnDisk(builder, home);
         }
         TextStore store = new TextStore(home.resolveSibling(home.getFileName() + "-store"));
         return builder.host("diary", () -> new Diary(store));
+    }
+
+    private void hostParties(NodeBuilder builder, Path home) {
+        builder.host("parcels", () -> new Parcels(null))
+                .host("stored-parcels", Concordat.onDisk(() -> new Parcels(null)))
+                .host("parties", Parties::new)
+                .host("stored-parties", Concordat.onDisk(Parties::new));
+        if (Files.exists(home.resolve("data/stores/copies"))) {
+            builder.host("copies", Concordat.onDisk(() -> new Copies(executedCopies)));
+        }
     }
 
     private void hostOnDisk(NodeBuilder builder, Path home) {
@@ -217,7 +237,7 @@ final class Sample implements AutoCloseable {
 
     /** The groups that run {@link Parcels}. */
     List<String> parcelGroups() {
-        return release(name) >= 11
+        return hasMovedGroup()
                 ? List.of("parcels", "stored-parcels", "moved", "north")
                 : List.of("parcels", "stored-parcels");
     }

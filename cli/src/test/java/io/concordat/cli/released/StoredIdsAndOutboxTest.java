@@ -11,11 +11,16 @@ import io.concordat.cli.released.Parcels.IdReused;
 import io.concordat.cli.released.Parcels.Messages;
 import io.concordat.cli.released.Parcels.Ship;
 import io.concordat.cli.released.Parcels.Unsent;
+import io.concordat.cli.released.Parties.Notices;
+import io.concordat.cli.released.Parties.Order;
+import io.concordat.cli.released.Parties.Seen;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -36,26 +41,65 @@ class StoredIdsAndOutboxTest {
 
     @Tag("nightly")
     @ParameterizedTest
-    @ValueSource(strings = {"0.10/raft-stopped", "0.10/pbft-killed", "0.11/raft-stopped", "0.11/pbft-killed"})
+    @ValueSource(
+            strings = {
+                "0.10/raft-stopped",
+                "0.10/pbft-killed",
+                "0.11/raft-stopped",
+                "0.11/pbft-killed",
+                "0.12/raft-stopped",
+                "0.12/pbft-killed"
+            })
     void aClusterOfAnEarlierReleaseAnswersRepeatsAndDeliversToo(String name) throws Exception {
         aClusterAnswersRepeatsAndDeliversWhatWasWaiting(name);
     }
 
     @Tag("smoke")
     @ParameterizedTest
-    @ValueSource(strings = {"0.12/raft-stopped", "0.12/pbft-killed"})
+    @ValueSource(strings = "0.13/pbft-killed")
     void aClusterAnswersRepeatsAndDeliversWhatWasWaiting(String name) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.acceptCopies();
             sample.startCluster();
 
-            StoredDataTest.assertEveryValue(sample);
-            assertThat(continueEachGroup(sample)).containsOnly(Sample.VALUES + 1L);
-
-            sample.parcelGroups().forEach(sample::awaitEqualStates);
-            sample.stop();
-            sample.assertVerified();
+            assertContinues(sample);
         }
+    }
+
+    @Tag("smoke")
+    @Test
+    void aVoterThatHasMissedChangesExecutesTheEpochsThatTheOthersHaveKept() throws Exception {
+        try (Sample sample = new Sample("0.13/raft-stopped", directory)) {
+            List<Path> homes = sample.homes();
+            sample.start(homes.get(1));
+            sample.start(homes.get(2));
+            assertThat(sample.firstNode()
+                            .group("copies")
+                            .query(Bytes.utf8("z/28"))
+                            .get()
+                            .orThrow())
+                    .isEqualTo(Bytes.utf8("z"));
+            assertThat(sample.run("status --group copies").objects().subList(1, 3))
+                    .allSatisfy(
+                            row -> assertThat(row).containsEntry("epoch", 2L).containsEntry("firstIndex", 1L));
+
+            sample.start(homes.get(0));
+
+            sample.awaitEqualStates("copies");
+            assertThat(sample.executedCopies)
+                    .as("one command of each epoch, and no transfer")
+                    .hasValue(3);
+            assertContinues(sample);
+        }
+    }
+
+    private static void assertContinues(Sample sample) throws Exception {
+        StoredDataTest.assertEveryValue(sample);
+        assertThat(continueEachGroup(sample)).containsOnly(Sample.VALUES + 1L);
+
+        sample.parcelGroups().forEach(sample::awaitEqualStates);
+        sample.stop();
+        sample.assertVerified();
     }
 
     @ParameterizedTest
@@ -66,7 +110,9 @@ class StoredIdsAndOutboxTest {
                 "0.11/alone-stopped",
                 "0.11/alone-killed",
                 "0.12/alone-stopped",
-                "0.12/alone-killed"
+                "0.12/alone-killed",
+                "0.13/alone-stopped",
+                "0.13/alone-killed"
             })
     void aGroupOfOneAnswersRepeatsAndDeliversWhatWasWaiting(String name) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
@@ -77,7 +123,7 @@ class StoredIdsAndOutboxTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.10", "0.11", "0.12"})
+    @ValueSource(strings = {"0.10", "0.11", "0.12", "0.13"})
     void aBackupIsRestoredWithItsIdsAndMessages(String release) throws Exception {
         Path backup = Sample.STORED.resolve(release + "/pbft.backup");
         Ran.json("verify", backup.toString()).exits(0);
@@ -87,7 +133,7 @@ class StoredIdsAndOutboxTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.10", "0.11", "0.12"})
+    @ValueSource(strings = {"0.10", "0.11", "0.12", "0.13"})
     void aRestoredDirectoryThatNeverRanStartsWithItsIdsAndMessages(String release) throws Exception {
         try (Sample sample = new Sample(release + "/raft-restored", directory)) {
             assertRestored(sample);
@@ -136,7 +182,36 @@ class StoredIdsAndOutboxTest {
             assertRepeatsGetTheirFirstReplies(sample.firstNode(), group);
             numbers.add(addAndDeliver(sample, group));
         }
+        if (sample.hasParties()) {
+            for (String group : List.of("parties", "stored-parties")) {
+                numbers.add(continueParty(sample.firstNode(), group, "a", LAST_SENT));
+                numbers.add(continueParty(sample.firstNode(), group, "b", 0));
+            }
+        }
         return numbers;
+    }
+
+    /** Returns the number of a new message to the party. */
+    private static long continueParty(Node node, String group, String party, long lastSeen) throws Exception {
+        var parties = node.group(group, Parties.CODEC);
+        var repeats = LongStream.rangeClosed(1, Sample.VALUES)
+                .mapToObj(number -> parties.call(Parties.sample(party, number)))
+                .toList();
+        SortedMap<Long, String> waiting = new TreeMap<>();
+        for (int number = 1; number <= Sample.VALUES; number++) {
+            String text = Parties.sample(party, number).text();
+            assertThat(repeats.get(number - 1).get()).isEqualTo(number + " " + text);
+            waiting.put((long) number, text);
+        }
+        assertThat(parties.call(new Order(party, "id-1", "other")).get()).isEqualTo(Parties.REUSED);
+
+        long added =
+                Long.parseLong(parties.call(new Order(party, "new", "")).get().strip());
+        waiting.put(added, "");
+        assertThat(parties.call(new Notices(party)).get()).isEqualTo(waiting.tailMap(lastSeen + 1));
+        assertThat(parties.call(new Seen(party, added)).get()).isTrue();
+        assertThat(parties.call(new Notices(party)).get()).isEmpty();
+        return added;
     }
 
     private static void assertRepeatsGetTheirFirstReplies(Node node, String group) throws Exception {

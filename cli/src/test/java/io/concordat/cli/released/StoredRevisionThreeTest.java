@@ -86,7 +86,8 @@ class StoredRevisionThreeTest {
         "0.9/pbft-killed, 1",
         "0.10/pbft-killed, 1",
         "0.11/pbft-killed, 2",
-        "0.12/pbft-killed, 2"
+        "0.12/pbft-killed, 2",
+        "0.13/pbft-killed, 0"
     })
     void aReceiptStillProvesItsCommand(String name, long epoch) throws IOException {
         try (Sample sample = new Sample(name, directory)) {
