@@ -18,12 +18,14 @@ import io.concordat.crypto.Envelope;
 import io.concordat.pbft.PbftMessage;
 import io.concordat.simulation.CrowdedCluster.Member;
 import io.concordat.transport.Frame;
+import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -202,6 +204,31 @@ class ChangedCodeTest {
         crashAndDeploy(true);
 
         allServe(REWRITTEN);
+    }
+
+    @Test
+    void statusShowsNoHashOfAStateThatTheSavedOneWillReplace() {
+        sell("raft", Map.of());
+        cluster.pass(1_000);
+        ClusterClient operator = cluster.client(0);
+        StatusReply before = cluster.await(operator.status(1, 0, CrowdedCluster.LONG));
+        cluster.members.forEach(this::stop);
+        fixed = true;
+        cluster.member(1).start();
+        cluster.pass(3_000);
+        // Without a quorum the replay cannot begin, so these wait for their indexes.
+        List<CompletableFuture<StatusReply>> onTheWay = LongStream.range(2, before.getStateIndex())
+                .mapToObj(index -> operator.status(1, index, CrowdedCluster.LONG))
+                .toList();
+        CompletableFuture<StatusReply> after = operator.status(1, before.getStateIndex(), CrowdedCluster.LONG);
+        cluster.pass(1_000);
+
+        cluster.member(2).start();
+
+        assertThat(cluster.await(after).getStateHash()).isNotEmpty().isEqualTo(before.getStateHash());
+        assertThat(onTheWay).isNotEmpty().allSatisfy(each -> assertThat(
+                        cluster.await(each).getStateHash())
+                .isEmpty());
     }
 
     @Test

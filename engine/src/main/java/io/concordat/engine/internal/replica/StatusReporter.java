@@ -8,6 +8,7 @@ import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.GroupCounters;
 import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.Trust;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.intake.Backpressure;
 import io.concordat.engine.internal.log.LogWriter;
@@ -90,7 +91,8 @@ final class StatusReporter {
                     }
                     waiting.giveBack(1);
                 }
-                applier.hasher.hash(frozen, state -> new Hashed(state.index(), state.root()), hashed -> {
+                FrozenGroup shown = context.parts().standing.allows(Trust.Use.REPORT) ? frozen : null;
+                applier.hasher.hash(shown, state -> new Hashed(state.index(), state.root()), hashed -> {
                     // Before the answer, which contains the bytes held for clients.
                     answered.run();
                     send(from, request.getId(), readiness.status(), hashed);
