@@ -238,6 +238,11 @@ public final class Envelope {
             return message;
         }
 
+        /** See {@link Relevance#holdsManySignatures}. */
+        public boolean holdsManySignatures(Envelope envelope) {
+            return relevance.holdsManySignatures(envelope.kind());
+        }
+
         private boolean needsNoProof(Envelope envelope) {
             EnvelopeHeader header = envelope.header;
             return relevance.decidesNothing(header.getKind(), header.getTerm(), header.getIndex(), envelope.body());

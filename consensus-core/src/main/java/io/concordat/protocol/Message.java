@@ -59,5 +59,13 @@ public interface Message {
         default boolean decidesNothing(int kind, long term, long index, Bytes body) {
             return false;
         }
+
+        /**
+         * Whether messages of this kind consist mostly of signatures. Verifying even a small one would keep an I/O
+         * thread from its sockets for too long.
+         */
+        default boolean holdsManySignatures(int kind) {
+            return false;
+        }
     }
 }

@@ -36,12 +36,22 @@ final class EnvelopeFilter implements Relevance {
             return !late && index > now.executed() && index <= now.horizon();
         } else if (kind == PbftMessage.Type.PRE_PREPARE.code()) {
             return term >= now.view() && index <= now.horizon();
-        } else if (kind == PbftMessage.Type.VIEW_CHANGE.code() || kind == PbftMessage.Type.NEW_VIEW.code()) {
+        } else if (changesView(kind)) {
             return term > now.view() || (term == now.view() && !now.begun());
         } else if (kind == PbftMessage.Type.DECIDED.code()) {
             return index > now.executed();
         }
         return kind != Complaints.KIND || term >= now.view();
+    }
+
+    /** A VIEW-CHANGE has a certificate for each prepared slot of the window, and a NEW-VIEW has a quorum of those. */
+    @Override
+    public boolean holdsManySignatures(int kind) {
+        return changesView(kind);
+    }
+
+    private static boolean changesView(int kind) {
+        return kind == PbftMessage.Type.VIEW_CHANGE.code() || kind == PbftMessage.Type.NEW_VIEW.code();
     }
 
     void update() {

@@ -234,6 +234,29 @@ class OverloadTest {
         assertThat(group.quietOutcomes).containsKey("Reply");
     }
 
+    @Test
+    void theSignaturesOfAViewChangeKeepNoMemberFromItsSockets() {
+        OverloadedGroup group = new OverloadedGroup("pbft", 100, 1);
+        group.offer(40);
+        group.pass(1);
+        List<SimulatedNode> backups = followers(group);
+        // The restart empties the caches of verified signatures.
+        group.world.nodes.forEach(SimulatedNode::crash);
+        backups.forEach(SimulatedNode::start);
+
+        long longestDeafness = 0;
+        for (int millis = 0; millis < 8_000; millis++) {
+            group.world.time.runUntil(group.world.time.now() + 1_000_000);
+            for (SimulatedNode node : backups) {
+                longestDeafness =
+                        Math.max(longestDeafness, node.incarnation().cpu().unpaidReadingNanos());
+            }
+        }
+
+        assertThat(group.term()).isEqualTo(1);
+        assertThat(Duration.ofNanos(longestDeafness)).isLessThan(Duration.ofMillis(3));
+    }
+
     private static List<SimulatedNode> followers(OverloadedGroup group) {
         SimulatedNode leader = group.leader();
         return group.world.nodes.stream()

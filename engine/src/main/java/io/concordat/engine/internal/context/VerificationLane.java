@@ -3,6 +3,7 @@ package io.concordat.engine.internal.context;
 import io.concordat.runtime.Budget;
 import io.concordat.transport.Transport.PeerReceiver.Flow;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,25 +59,29 @@ public final class VerificationLane {
 
     /** On the sender's I/O thread. {@code check} must cause a call of {@link #settled} for these bytes. */
     public void submit(int bytes, Flow flow, Runnable check) {
-        submit(queue, bytes, flow, check);
+        submit(queue, bytes, () -> false, flow, check);
     }
 
-    /** As above, for a connection that several groups share. The frame stays in order only within {@code order}. */
-    public void submit(SerialExecutor order, int bytes, Flow flow, Runnable check) {
+    /**
+     * As above, for a connection that several groups share. The frame stays in order only within {@code order}.
+     *
+     * @param costly whether the check is known to be long. It is asked only about frames that are small, but not tiny
+     */
+    public void submit(SerialExecutor order, int bytes, BooleanSupplier costly, Flow flow, Runnable check) {
         held.add(bytes);
         if (held.taken() > boundBytes || held.left() < 0) {
             pause(flow);
         }
-        if (mayCheckInline(bytes)) {
+        if (mayCheckInline(bytes, costly)) {
             time.run(() -> checkInline(order, check));
         } else {
             order.execute(check);
         }
     }
 
-    private boolean mayCheckInline(int bytes) {
+    private boolean mayCheckInline(int bytes, BooleanSupplier costly) {
         if (bytes > TINY_BYTES) {
-            return bytes <= SMALL_BYTES && time.now() > onlyTinyUntil && time.isLeft();
+            return bytes <= SMALL_BYTES && time.now() > onlyTinyUntil && time.isLeft() && !costly.getAsBoolean();
         }
         return time.isLeft() || (urgent && held.taken() == bytes && time.now() > backlogUntil);
     }

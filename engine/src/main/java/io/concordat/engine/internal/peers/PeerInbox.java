@@ -31,6 +31,11 @@ final class PeerInbox {
     /** Verifies a frame and passes it on. {@code taken} must run when the loop has it, or when it is dropped. */
     interface Check {
         void run(Lane lane, Frame frame, Runnable taken);
+
+        /** Whether it is known to take too long for an I/O thread. */
+        default boolean isCostly(Frame frame) {
+            return false;
+        }
     }
 
     PeerInbox(PeerResources peer, HostRuntime runtime, Check check) {
@@ -51,7 +56,7 @@ final class PeerInbox {
     void received(Lane lane, Frame frame, Flow flow) {
         Stages stages = stages(lane);
         int bytes = weight(frame);
-        stages.connection().submit(stages.order(), bytes, flow, () -> {
+        stages.connection().submit(stages.order(), bytes, () -> check.isCostly(frame), flow, () -> {
             stages.connection().settled(bytes);
             verify(lane, frame, bytes);
         });

@@ -126,8 +126,22 @@ public final class PeerTraffic implements PeerOutput {
     }
 
     private PeerInbox newInbox(int sender) {
-        return new PeerInbox(
-                node.shared().peer(sender), setup.runtime(), (lane, frame, taken) -> open(sender, lane, frame, taken));
+        return new PeerInbox(node.shared().peer(sender), setup.runtime(), new PeerInbox.Check() {
+            @Override
+            public void run(Lane lane, Frame frame, Runnable taken) {
+                open(sender, lane, frame, taken);
+            }
+
+            @Override
+            public boolean isCostly(Frame frame) {
+                Gate now = gate;
+                try {
+                    return now != null && now.opener().holdsManySignatures(Envelope.parse(frame));
+                } catch (MalformedException e) {
+                    return false; // the check ends at once, and reports it
+                }
+            }
+        });
     }
 
     /** Returns whether a sink has taken the message. */

@@ -92,7 +92,7 @@ class VerificationLaneTest {
         lane.submit(10, flow, () -> now += 10 * InlineTime.BURST_NANOS);
         for (int group = 0; group < 20; group++) {
             now += 300_000;
-            urgent.submit(new SerialExecutor(pool::add), 10, flow, () -> {
+            urgent.submit(new SerialExecutor(pool::add), 10, () -> false, flow, () -> {
                 urgent.settled(10);
                 now += 2_000_000;
                 done.add("vote");
