@@ -24,8 +24,11 @@ public final class BilledProcess implements ProcessCpu {
     /** Whether that task is one of the I/O thread. */
     private boolean reading;
 
-    /** The earliest time at which the latest task of the I/O thread is paid for. */
+    /** When the latest task of the I/O thread would be paid for, at the speed with which it began. */
     private long readUntil;
+
+    /** By how much its tasks were quicker than that. The work clock keeps this lead, because it must not go back. */
+    private long lead;
 
     public BilledProcess(VirtualTime time, Incarnation incarnation, MachineCpu machine) {
         this.time = time;
@@ -92,7 +95,7 @@ public final class BilledProcess implements ProcessCpu {
 
     @Override
     public long unpaidReadingNanos() {
-        return Math.max(0, readUntil - time.now());
+        return lead + Math.max(0, readUntil - time.now());
     }
 
     /** Threads that serve their queues in turn, one task of each. */
@@ -134,6 +137,10 @@ public final class BilledProcess implements ProcessCpu {
             bill.add(machine.costs().ofTask());
             running = bill;
             reading = this == io;
+            if (reading) {
+                lead = unpaidReadingNanos();
+                readUntil = time.now();
+            }
             try {
                 task.run();
             } finally {
@@ -143,7 +150,7 @@ public final class BilledProcess implements ProcessCpu {
         }
 
         private void spend(Bill bill) {
-            long instalment = bill.nextInstalment(machine.costs().of(Work.CHECK));
+            long instalment = Math.min(bill.nextInstalment(machine.costs().of(Work.CHECK)), machine.slice());
             machine.spend(instalment, () -> paid(bill, instalment));
         }
 

@@ -3,11 +3,14 @@ package io.concordat.simulation.internal.cpu;
 import io.concordat.simulation.internal.time.VirtualTime;
 import org.jspecify.annotations.Nullable;
 
-/** The cores of one machine, and their faults. A fault applies to the tasks that begin while it lasts. */
+/** The cores of one machine, and their faults. A fault may spare the tasks that are running when it begins. */
 public final class MachineCpu {
     private static final int COLD_FACTOR = 10;
     private static final long WARM_UP_NANOS = 5_000_000_000L;
     private static final long BACKLOG_NANOS = 2_000_000_000L;
+
+    /** Under a fault, work is paid for in slices. Otherwise a task would stay slow long after the fault has ended. */
+    private static final long SLICE_NANOS = 20_000_000;
 
     private final VirtualTime time;
     private final Cores own;
@@ -84,6 +87,12 @@ public final class MachineCpu {
     long slowed(long nanos) {
         long slowed = nanos * slowdown;
         return slowed + (long) (slowed * (COLD_FACTOR - 1.0) * untilWarm / WARM_UP_NANOS);
+    }
+
+    /** The most work to {@link #spend} at once, in nanoseconds without faults. */
+    long slice() {
+        boolean healthy = slowdown == 1 && shared == null && untilWarm == 0;
+        return healthy ? Long.MAX_VALUE : SLICE_NANOS * SLICE_NANOS / slowed(SLICE_NANOS);
     }
 
     /** Runs {@code done} after work that takes {@code nanos} of a core without faults. */

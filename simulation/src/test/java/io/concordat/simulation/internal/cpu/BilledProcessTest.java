@@ -182,9 +182,51 @@ class BilledProcessTest {
         machine.coolDown();
         time.runUntil(60_000 * MILLI);
         Executor loop = cpu.newLoop();
-        loop.execute(task(cpu, "cold", 500));
+        loop.execute(task(cpu, "cold", 1));
+        loop.execute(task(cpu, "warming", 1_499));
         loop.execute(task(cpu, "warm", 500));
 
-        assertThat(inTheEnd()).containsExactly("cold at 65000", "warm at 65500");
+        assertThat(inTheEnd()).containsExactly("cold at 60010", "warming at 65229", "warm at 65729");
+    }
+
+    @Test
+    void aLongTaskRegainsItsSpeedWhenItsFaultsEnd() {
+        machine.slowDown(10);
+        machine.share(new Cores(time, 1));
+        cpu.newLoop().execute(task(cpu, "long", 1_000));
+        cpu.newLoop().execute(task(cpu, "short", 10));
+        time.runUntil(990 * MILLI);
+        machine.heal();
+
+        assertThat(inTheEnd()).containsExactly("short at 200", "long at 1910");
+    }
+
+    @Test
+    void aSlowedTaskEndsWithItsProcess() {
+        machine.slowDown(2);
+        cpu.newLoop().execute(task(cpu, "lost", 10_000));
+        time.runUntil(90 * MILLI);
+        process.end();
+        time.runUntil(100 * MILLI);
+        ProcessCpu next = processOn(machine).cpu();
+        next.newLoop().execute(task(next, "next", 10));
+
+        assertThat(inTheEnd()).containsExactly("next at 120");
+    }
+
+    @Test
+    void theWorkClockDoesNotGoBackWhenAFaultEndsWithinATask() {
+        Clock clock = new SimulatedRuntime(time, process, new NodeClock(time, 0), new SeededRandom(1)).workClock();
+        machine.slowDown(10);
+        Executor socket = cpu.newSocket();
+        for (int millis : List.of(100, 5)) {
+            socket.execute(() -> {
+                cpu.charge(Work.COMMAND, millis);
+                happened.add("has worked until " + clock.monotonicNanos() / MILLI);
+            });
+        }
+        machine.heal();
+
+        assertThat(inTheEnd()).containsExactly("has worked until 1000", "has worked until 1005");
     }
 }
