@@ -24,9 +24,10 @@ campaign() {
   for what in void-entries destroyed-nodes {crash,powercut}-while-{signing,collecting,switching,settling}; do
     expect "$name: handovers had $what" holds "$name" ".handovers[\"$what\"] > 0"
   done
+  commit_seeds "$name" --faults all,changes --sim-time 10s --shrink 0s "${@:2}"
 }
 holds() { jq -e "$2" "$WORK/$1.json" > /dev/null; }
 
 campaign raft --protocol raft
 campaign pbft --protocol pbft --byzantine all
-finish "{\"raft\":$(cat "$WORK/raft.json"),\"pbft\":$(cat "$WORK/pbft.json")}"
+finish "{\"commitSeeds\":\"$RANGE\",\"raft\":$(cat "$WORK/raft.json"),\"pbft\":$(cat "$WORK/pbft.json")}"

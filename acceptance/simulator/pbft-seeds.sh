@@ -21,8 +21,9 @@ for first in $(seq 1 $STEP "$SEVEN"); do
   expect "n=7, seeds $first..$last" step "seven-$first" run "$first" "$last" --nodes 7
 done
 expect "real signatures, seeds 1..$REAL" step real-1 run 1 "$REAL" --nodes 4 --real-signatures
+commit_seeds pbft --protocol pbft --nodes 4 --faults all --sim-time 20s
 
 SPEED=$(awk -v s="$(sum four simulatedSeconds)" -v w="$(sum four wallSeconds)" 'BEGIN { printf "%.1f", (w > 0 ? s / w : 0) }')
 expect "no failure among $(sum four seeds) + $(sum seven seeds) + $(sum real seeds) seeds" \
   test "$(sum four failures)$(sum seven failures)$(sum real failures)" = 000
-finish "{\"four\":$(sum four seeds),\"seven\":$(sum seven seeds),\"real\":$(sum real seeds),\"failures\":$(sum four failures),\"timesRealTime\":$SPEED}"
+finish "{\"four\":$(sum four seeds),\"seven\":$(sum seven seeds),\"real\":$(sum real seeds),\"commitSeeds\":\"$RANGE\",\"failures\":$(sum four failures),\"timesRealTime\":$SPEED}"

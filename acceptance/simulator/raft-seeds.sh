@@ -24,6 +24,7 @@ all_seeds() {
 }
 all_seeds 3 "$THREE"
 all_seeds 5 "$FIVE"
+commit_seeds raft --protocol raft --nodes 3 --faults all --sim-time 20s
 
 sum() { cat "$STATE"/n$1-* | json_all "$2" | awk '{ s += $1 } END { print s + 0 }'; }
 expect "all seeds ran" test "$(sum '[35]' seeds)" = $((THREE + FIVE))
@@ -51,4 +52,4 @@ PACE=$(awk -v s="$(sum 3 simulatedSeconds)" -v w="$(sum 3 wallSeconds)" 'BEGIN {
 
 ROLES=$(awk '{ if ($1 != f) { printf "%s\"%s\":{", (f == "" ? "" : "},"), $1; f = $1; c = "" } printf "%s\"%s\":%d", c, $2, $3; c = "," }
   END { if (f != "") printf "}" }' "$STATE/by-role")
-finish "{\"seeds3\":$THREE,\"seeds5\":$FIVE,\"failures\":$(sum '[35]' failures),\"timesRealTime\":$PACE,\"events\":$(sum '[35]' events),\"invariantChecks\":$(sum '[35]' invariantChecks),\"faultsByRole\":{$ROLES}}"
+finish "{\"seeds3\":$THREE,\"seeds5\":$FIVE,\"commitSeeds\":\"$RANGE\",\"failures\":$(sum '[35]' failures),\"timesRealTime\":$PACE,\"events\":$(sum '[35]' events),\"invariantChecks\":$(sum '[35]' invariantChecks),\"faultsByRole\":{$ROLES}}"
