@@ -62,7 +62,7 @@ public final class ReaderPool {
         jobs().forEach(job -> job.endIfDue(now));
     }
 
-    /** Runs {@code becomesLong} and returns true, unless the job's owner has enough long jobs running. */
+    /** Runs {@code becomesLong} and returns true, unless enough long jobs are running. */
     synchronized boolean admitAsLong(ReaderJob job, Runnable becomesLong) {
         boolean room = queueOf(job).hasRoomAsLong(job);
         if (room) {
