@@ -47,7 +47,7 @@ await() {
 catch_up() {
   local began=$SECONDS
   if [ "$PART" = kill ]; then
-    CONCORDAT_NODE_OPTIONS="${CONCORDAT_NODE_OPTIONS:-} -Dhold.replay=true" start "$1"
+    CONCORDAT_NODE_OPTIONS="${CONCORDAT_NODE_OPTIONS:-} -Dhold.roll-forward=true" start "$1"
     await is_held "$1" || return 1
     kill_programs "$1"
     [ "$MEBIBYTES" -gt 256 ] || expect "$NAME: the directory of the killed node $1 is intact" "$CONCORDAT" verify "$DIR/node-$1" -o json

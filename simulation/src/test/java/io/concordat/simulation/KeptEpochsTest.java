@@ -63,7 +63,7 @@ class KeptEpochsTest {
         assertHeld(cluster, away, false);
     }
 
-    /** This also ends the replay of a member that executes more slowly than the others. */
+    /** This also ends the roll-forward of a member that executes more slowly than the others. */
     @Test
     @Tag("nightly")
     void aTransferKeepsAsMuchAsTheStoreHasAndNoMore() {
@@ -80,13 +80,13 @@ class KeptEpochsTest {
     }
 
     @Test
-    void aNewMemberMayTakeLongToRestartDuringItsReplay() {
+    void aNewMemberMayTakeLongToRestartDuringItsRollForward() {
         ChangingStores cluster = new ChangingStores("raft");
         SimulatedNode added = cluster.join();
         cluster.write(10);
         cluster.change(2);
         PaddedStore store = cluster.storeOf(added);
-        cluster.script.until("the replay begins", () -> store.executions > 0);
+        cluster.script.until("the roll-forward begins", () -> store.executions > 0);
         added.crash();
         cluster.script.pass(45_000);
         assertHeld(cluster, added, true);

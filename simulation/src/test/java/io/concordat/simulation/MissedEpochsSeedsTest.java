@@ -33,22 +33,22 @@ class MissedEpochsSeedsTest {
     private static final long MILLI = 1_000_000;
     private static final long BEFORE_FAULTS = 3_500 * MILLI;
 
-    private boolean replayed;
+    private boolean rolledForward;
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
-    void replaysBreakNoInvariant(String protocol) {
+    void rollingForwardBreaksNoInvariant(String protocol) {
         long wanted = Seeds.last(1, 30);
-        long replaying = 0;
-        for (long seed = 1; replaying < wanted; seed++) {
+        long rolling = 0;
+        for (long seed = 1; rolling < wanted; seed++) {
             assertThat(seed)
-                    .as("seeds, of which %d have completed a replay", replaying)
+                    .as("seeds, of which %d have completed a roll-forward", rolling)
                     .isLessThan(20 + 4 * wanted);
-            replaying += completesAReplay(protocol, seed) ? 1 : 0;
+            rolling += completesARollForward(protocol, seed) ? 1 : 0;
         }
     }
 
-    private boolean completesAReplay(String protocol, long seed) {
+    private boolean completesARollForward(String protocol, long seed) {
         SimulationRun run = new SimulationRun(plan(protocol), seed, () -> ClientBehaviour.CORRECT);
         SimulatedCluster cluster = run.cluster;
         Random random = new Random(seed);
@@ -69,7 +69,7 @@ class MissedEpochsSeedsTest {
         }
         runUntil(cluster, faultsAt + cluster.plan.nanos, () -> false);
         assertThat(run.finish().violations()).as("seed %d", seed).isEmpty();
-        return replayed;
+        return rolledForward;
     }
 
     /** Returns the member that has been down since the first of up to four changes. */
@@ -92,9 +92,9 @@ class MissedEpochsSeedsTest {
     }
 
     private void watch(SimulatedCluster cluster) {
-        replayed = cluster.nodes.stream()
+        rolledForward = cluster.nodes.stream()
                 .anyMatch(node -> ChangingStores.joining(node).contains("has executed the missed epochs"));
-        if (!replayed) {
+        if (!rolledForward) {
             cluster.time.after(MILLI / 2, null, Activity.CONTROL, () -> watch(cluster));
         }
     }

@@ -33,9 +33,9 @@ public final class StoreRestart {
     private static final Bytes FILL = Bytes.utf8("fill");
     private static final Bytes KILOBYTE = Bytes.wrap(new byte[1_000]);
 
-    private static final boolean HOLDS_REPLAY = Boolean.getBoolean("hold.replay");
+    private static final boolean HOLDS_ROLL_FORWARD = Boolean.getBoolean("hold.roll-forward");
 
-    private final AtomicLong replayed = new AtomicLong();
+    private final AtomicLong rolledForward = new AtomicLong();
     private final AtomicLong executed = new AtomicLong();
     private final AtomicLong repeated = new AtomicLong();
     private final AtomicLong heard = new AtomicLong();
@@ -71,8 +71,8 @@ public final class StoreRestart {
                 random.nextBytes(value);
                 state.put(new ByteWriter(12).u64(count).u32(block).toBytes(), Bytes.wrap(value));
             }
-            if (HOLDS_REPLAY) {
-                holdReplay();
+            if (HOLDS_ROLL_FORWARD) {
+                holdRollForward();
             }
             executed.set(count);
             repeated.addAndGet(count <= executedAtStop ? 1 : 0);
@@ -86,10 +86,10 @@ public final class StoreRestart {
     }
 
     /** Waits for the script's SIGKILL in the middle of the missed epochs. */
-    private void holdReplay() {
-        boolean inReplay = StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".EpochReplay")));
-        if (inReplay && replayed.incrementAndGet() == 20) {
+    private void holdRollForward() {
+        boolean rollsForward = StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".RollForward")));
+        if (rollsForward && rolledForward.incrementAndGet() == 20) {
             System.out.println("held");
             new CompletableFuture<Void>().join();
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replica of a group's present epoch, for other threads. There is none at a new node before it has the state, or
- * during an {@link EpochReplay}. The frames of clients wait here while one replica replaces another. Thread-safe.
+ * during a {@link RollForward}. The frames of clients wait here while one replica replaces another. Thread-safe.
  */
 public final class CurrentReplica {
     /** Frames beyond it go to the replica that has left, which refuses them. */

@@ -1,7 +1,6 @@
 package io.concordat.engine.internal.group;
 
 import io.concordat.api.Condition;
-import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
@@ -14,13 +13,15 @@ import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.epoch.BaseFetch;
 import io.concordat.engine.internal.epoch.EntrySnapshot;
 import io.concordat.engine.internal.epoch.EpochLinks;
-import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.epoch.LaterOffers;
 import io.concordat.engine.internal.epoch.TailFetch;
+import io.concordat.engine.internal.group.CatchUpWay.RollingForward;
+import io.concordat.engine.internal.group.CatchUpWay.Tail;
+import io.concordat.engine.internal.group.CatchUpWay.Transfer;
+import io.concordat.engine.internal.group.CatchUpWay.WritingFirst;
 import io.concordat.engine.internal.replica.Replica;
 import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotFetch;
-import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.engine.internal.snapshot.StoreTransfer;
 import io.concordat.engine.internal.snapshot.TransferQueue;
 import io.concordat.error.StartRefused;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gets the state at the beginning of the newest known epoch, in the cheapest way: the replica has it, lacks a few
  * entries, or is replaced by the base. A member with a large store builds that base itself if it can, and any other
- * fetches it. Confined to the group's loop.
+ * fetches it. {@link CatchUpWay} names these ways. Confined to the group's loop.
  */
 final class EpochCatchUp {
     private final GroupParts parts;
@@ -49,12 +50,11 @@ final class EpochCatchUp {
     private final EpochLinks links;
     private final Consumer<Runnable> post;
     private @Nullable EpochHistory goal;
-    private @Nullable TailFetch tail;
-    private @Nullable BaseFetch base;
-    private volatile @Nullable EpochReplay replay;
+    private volatile CatchUpWay way = CatchUpWay.UNDECIDED;
+    private RollForwardChoice choice;
 
-    private ReplayChoice choice;
-    private boolean writesFirstSnapshot;
+    /** No source had the tail that leads to the goal, so it is not requested again. */
+    private boolean tailFailed;
 
     /** {@code post} runs a task on the loop, from any thread. */
     EpochCatchUp(
@@ -64,7 +64,7 @@ final class EpochCatchUp {
         this.entry = entry;
         this.links = links;
         this.post = post;
-        this.choice = new ReplayChoice(parts);
+        this.choice = new RollForwardChoice(parts);
     }
 
     /** At the rate of the newest epoch: the one with which the node has started may have been taken back. */
@@ -86,7 +86,8 @@ final class EpochCatchUp {
     /** Takes the next step towards {@code known}, which has its configuration. {@code informant} is asked first. */
     void advance(EpochHistory known, int informant) {
         if (goal != null && goal.epoch() < known.epoch()) {
-            tail = null;
+            forgetTail();
+            way = way.end(new WritingFirst());
         }
         goal = known;
         Replica replica = current.get();
@@ -96,12 +97,11 @@ final class EpochCatchUp {
                 && !parts.standing.needsRepair()
                 && replica.context.history().epoch() == known.previous(known.epoch());
         boolean arrived = next && replica != null && replica.handed().index() >= boundary.index();
-        EpochReplay running = replay;
-        // The old replica runs on while a replay waits for entries. After a restart of all voters, none may come.
-        if (arrived && running != null && running.isFetching()) {
-            abandonReplay();
+        // The old replica runs on while a roll-forward waits for entries. After a restart of all voters, none may come.
+        if (arrived && way instanceof RollingForward rolling && rolling.run().isFetching()) {
+            abandonRollForward();
         }
-        if (continuesReplay(known) || continuesTransfer(known)) {
+        if (continuesRollForward(known) || continuesTransfer(known)) {
             return;
         }
         if (known.epoch() == known.since() && known.floor() > 0) {
@@ -113,49 +113,74 @@ final class EpochCatchUp {
             entry.enter(known, List.of());
             return;
         }
-        if (next
-                && replica != null
-                && tail == null
+        if (!next || replica == null) {
+            forgetTail();
+        } else if (way.tail() == null
+                && !tailFailed
                 && (known.epoch() > 1 || parts.firstPeers.endedUnderOwnRules(known))) {
-            List<Integer> sources = links.connected().stream()
-                    .sorted(Comparator.comparing(node -> node != informant))
-                    .toList();
-            tail = new TailFetch(
-                    known.into(known.epoch()).handover(),
-                    replica.handed(),
-                    replica.context.shares().cacheBytes() / 2,
-                    sources,
-                    links);
+            beginTail(known, replica, informant);
         }
-        if (!next) {
-            tail = null;
-        }
-        if (tail != null) {
-            tail.tick(parts.node.now(), parts.node::bulkInTransit);
-        }
-        if ((tail == null || tail.failed()) && isMember(known)) {
+        if (!continuesTail() && isMember(known)) {
             replaceState(known, replica);
         }
+    }
+
+    private void beginTail(EpochHistory known, Replica replica, int informant) {
+        List<Integer> sources = links.connected().stream()
+                .sorted(Comparator.comparing(node -> node != informant))
+                .toList();
+        TailFetch fetch = new TailFetch(
+                known.into(known.epoch()).handover(),
+                replica.handed(),
+                replica.context.shares().cacheBytes() / 2,
+                sources,
+                links);
+        way = way.begin(new Tail(fetch, entries -> {
+            EpochHistory reached = Objects.requireNonNull(goal);
+            abandon();
+            entry.enter(reached, entries);
+        }));
+    }
+
+    private boolean continuesTail() {
+        Tail tail = way.tail();
+        if (tail == null) {
+            return false;
+        }
+        tail.fetch().tick(parts.node.now(), parts.node::bulkInTransit);
+        tailFailed = tail.fetch().failed();
+        if (tailFailed) {
+            way = way.end(tail);
+        }
+        return !tailFailed;
+    }
+
+    private void forgetTail() {
+        way = way.end(way.tail());
+        tailFailed = false;
     }
 
     private boolean isMember(EpochHistory known) {
         return known.roster().member(parts.node.setup().self()).isPresent();
     }
 
-    /** A replay may use the store, so nothing else happens until it has ended. */
-    private boolean continuesReplay(EpochHistory known) {
-        EpochReplay running = replay;
-        if (running != null && isMember(known)) {
-            running.tick(known, fetching(known));
-            joining(known, running.progress(known));
-        } else if (running != null) {
-            running.abandon();
+    /** A roll-forward may use the store, so nothing else happens until it has ended. */
+    private boolean continuesRollForward(EpochHistory known) {
+        if (!(way instanceof RollingForward rolling)) {
+            return false;
         }
-        return running != null;
+        if (isMember(known)) {
+            rolling.run().tick(known, fetching(known));
+            joining(known, rolling.run().progress(known));
+        } else {
+            rolling.run().abandon();
+        }
+        return true;
     }
 
     /** Ends the fetch of an earlier epoch's snapshot, unless it outlasts the change. */
     private boolean continuesTransfer(EpochHistory known) {
+        BaseFetch base = base();
         if (base == null || base.history().epoch() == known.epoch()) {
             return false;
         }
@@ -164,6 +189,11 @@ final class EpochCatchUp {
         }
         abandonBase();
         return false;
+    }
+
+    private @Nullable BaseFetch base() {
+        Transfer transfer = way.transfer();
+        return transfer == null ? null : transfer.fetch();
     }
 
     private boolean outlasts(@Nullable StoreTransfer transfer, EpochHistory begunIn, EpochHistory known) {
@@ -176,10 +206,11 @@ final class EpochCatchUp {
     }
 
     private void replaceState(EpochHistory known, @Nullable Replica replica) {
+        BaseFetch base = base();
         if (base == null && replica != null && outlasts(replica.storeTransfer(), replica.context.history(), known)) {
             return;
         }
-        ReplayStart start = null;
+        RollForwardStart start = null;
         if (base == null || base.storeTransfer() == null) {
             start = choice.start(replica, entry.entered(), known);
         } else {
@@ -193,14 +224,14 @@ final class EpochCatchUp {
         } else {
             abandonBase();
             findStore(known);
-            replay = new EpochReplay(parts, entry, links, start, new FromReplay());
-            continuesReplay(known);
+            way = way.begin(new RollingForward(new RollForward(parts, entry, links, start, new FromRollForward())));
+            continuesRollForward(known);
         }
     }
 
     /**
-     * A newer store is arriving, and may need the space of those that a replay could not use. They belong to epochs
-     * that the log will never enter, so it cannot mark them.
+     * A newer store is arriving, and may need the space of those that a roll-forward could not use. They belong to
+     * epochs that the log will never enter, so it cannot mark them.
      */
     private void removeOvertaken(EpochHistory known) {
         EpochHistory entered = entry.entered();
@@ -217,10 +248,10 @@ final class EpochCatchUp {
 
     /** After a failure, as on a full disk, the next step tries again. */
     private void writeFirstSnapshot(EpochHistory first) {
-        if (writesFirstSnapshot) {
+        if (way instanceof WritingFirst) {
             return;
         }
-        writesFirstSnapshot = true;
+        way = way.begin(new WritingFirst());
         parts.node.setup().runtime().pool().execute(() -> {
             try {
                 EntrySnapshot written = FirstSnapshot.write(parts.snapshots.store, first);
@@ -232,7 +263,7 @@ final class EpochCatchUp {
                 });
             } catch (IOException e) {
                 post.accept(() -> {
-                    writesFirstSnapshot = false;
+                    way = way.end(new WritingFirst());
                     parts.conditions.raise(
                             Condition.JOINING, "its first snapshot cannot be written: " + e.getMessage());
                 });
@@ -248,10 +279,12 @@ final class EpochCatchUp {
     }
 
     private void fetchBase(EpochHistory known) {
+        BaseFetch base = base();
         if (base == null) {
             findStore(known);
             LaterOffers later = new LaterOffers(known, (snapshot, proof) -> proved(known, snapshot, proof));
             base = new BaseFetch(later, links, fetching(known), parts.snapshots.store, mark -> fetched(known, mark));
+            way = way.begin(new Transfer(base));
         }
         base.tick();
         joining(known, base.progress() + choice.remark());
@@ -259,6 +292,7 @@ final class EpochCatchUp {
 
     /** A fetch may still complete after it was abandoned. */
     private void fetched(EpochHistory history, EntrySnapshot snapshot) {
+        BaseFetch base = base();
         if (base == null || goal == null || base.history().epoch() != history.epoch()) {
             return;
         }
@@ -285,60 +319,40 @@ final class EpochCatchUp {
 
     void abandon() {
         abandonBase();
-        abandonReplay();
-        choice = new ReplayChoice(parts);
-        tail = null;
+        abandonRollForward();
+        way = CatchUpWay.UNDECIDED;
+        choice = new RollForwardChoice(parts);
+        tailFailed = false;
         goal = null;
     }
 
     private void abandonBase() {
-        if (base != null) {
-            base.abandon();
+        Transfer transfer = way.transfer();
+        if (transfer != null) {
+            transfer.fetch().abandon();
+            way = way.end(transfer);
         }
-        base = null;
     }
 
-    private void abandonReplay() {
-        EpochReplay running = replay;
-        if (running != null) {
-            running.abandon();
+    private void abandonRollForward() {
+        if (way instanceof RollingForward rolling) {
+            rolling.run().abandon();
+            way = way.end(rolling);
         }
-        replay = null;
     }
 
-    /** Interrupts a replay's call of the machine, so that the node can close. Any thread. */
+    /** Interrupts a roll-forward's call of the machine, so that the node can close. Any thread. */
     void stop() {
-
-        EpochReplay running = replay;
-        if (running != null) {
-            running.cancel();
+        if (way instanceof RollingForward rolling) {
+            rolling.run().cancel();
         }
     }
 
     void received(int from, Message message) {
-        EpochHistory next = goal;
-        long now = parts.node.now();
-        EpochReplay running = replay;
-        if (running != null) {
-            running.received(from, message);
-        } else if (message instanceof EpochMessage.Entries answer && tail != null && next != null) {
-            List<LogEntry> entries = tail.received(from, answer, now);
-            if (entries != null) {
-                abandon();
-                entry.enter(next, entries);
-            }
-        } else if (message instanceof EpochMessage.Offers offers && base != null) {
-            base.received(from, offers);
-        } else if (message instanceof EpochMessage.LaterOffer offer && base != null) {
-            base.received(from, offer);
-        } else if (message instanceof EpochMessage.Offers && tail != null) {
-            tail.unavailable(from, now);
-        } else if (message instanceof SnapshotMessage piece && base != null) {
-            base.received(from, piece);
-        }
+        way.received(from, message, parts.node.now());
     }
 
-    private final class FromReplay implements EpochReplay.Owner {
+    private final class FromRollForward implements RollForward.Owner {
         @Override
         public void post(Runnable task) {
             post.accept(task);
@@ -348,12 +362,12 @@ final class EpochCatchUp {
         public void wake() {
             post(() -> {
                 if (goal != null) {
-                    continuesReplay(goal);
+                    continuesRollForward(goal);
                 }
             });
         }
 
-        /** If that epoch has ended meanwhile, the replay goes on. */
+        /** If that epoch has ended meanwhile, the roll-forward goes on. */
         @Override
         public void built(EpochHistory history, Manifest built) {
             if (goal != null && goal.epoch() == history.epoch()) {
@@ -364,7 +378,7 @@ final class EpochCatchUp {
 
         @Override
         public void failed(String reason) {
-            abandonReplay();
+            abandonRollForward();
             choice.failed(reason);
         }
     }

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 
 /** In unusual cases, a member with a large store fetches the newest one, and says why. */
 @Tag("slow")
-class ReplayFallbackTest {
+class RollForwardFallbackTest {
     @Test
-    void aResultThatDiffersFromTheConfirmedOneEndsTheReplay() {
+    void aResultThatDiffersFromTheConfirmedOneEndsTheRollForward() {
         ChangingStores cluster = new ChangingStores("raft");
         cluster.script.change(next -> next.withSetting("snapshot.every-commands", "1000"));
         cluster.write(10);
@@ -113,7 +113,7 @@ class ReplayFallbackTest {
         wiped.start();
         cluster.script.until("a transfer begins", () -> cluster.transfers() > 0);
         cluster.change(1);
-        // Over a local link, the whole replay would fit between two looks at the member.
+        // Over a local link, the whole roll-forward would fit between two looks at the member.
         cluster.script.cluster.network.distance(5 * ScriptedChanges.MILLI, 0);
         cluster.awaitRemark(wiped, "the missed entries");
         wiped.crash();
@@ -123,7 +123,7 @@ class ReplayFallbackTest {
     }
 
     @Test
-    void anOutvotedMemberDoesNotReplay() {
+    void anOutvotedMemberDoesNotRollForward() {
         ChangingStores cluster = new ChangingStores("raft");
         cluster.change(1);
         SimulatedNode outvoted = cluster.follower();

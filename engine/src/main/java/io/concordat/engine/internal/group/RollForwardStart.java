@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the newest stored state; null if it is older than that of the replica
  * @param charter of {@code epoch}; null if only the state itself can name it, as a base does
  */
-record ReplayStart(
+record RollForwardStart(
         long epoch, LogTail position, long storeBytes, @Nullable Manifest snapshot, @Nullable Configuration charter) {
     private static final String IN_DOUBT = "its state may differ from that of the others";
 
@@ -30,7 +30,7 @@ record ReplayStart(
      *
      * @param configured histories whose last configurations this member has
      */
-    static @Nullable ReplayStart find(
+    static @Nullable RollForwardStart find(
             GroupParts parts, @Nullable Replica replica, EpochHistory known, List<EpochHistory> configured) {
         SnapshotStore store = parts.snapshots.store;
         LogTail executed = replica == null ? LogTail.EMPTY : executed(replica, known);
@@ -40,7 +40,7 @@ record ReplayStart(
                 .orElse(null);
         if (snapshot != null && parts.node.epochs().isLargeStore(snapshot.storeBytes())) {
             long epoch = known.epochAt(snapshot.index() + 1);
-            return new ReplayStart(
+            return new RollForwardStart(
                     epoch,
                     snapshot.id().position(),
                     snapshot.storeBytes(),
@@ -49,7 +49,7 @@ record ReplayStart(
         }
         if (snapshot == null && replica != null && parts.hasLargeStore()) {
             long epoch = replica.context.history().epoch();
-            return new ReplayStart(epoch, executed, parts.storeBytes(), null, charter(parts, epoch, configured));
+            return new RollForwardStart(epoch, executed, parts.storeBytes(), null, charter(parts, epoch, configured));
         }
         return null;
     }
@@ -70,7 +70,7 @@ record ReplayStart(
                         .orElse(null);
     }
 
-    /** Why a snapshot of the last epoch of {@code begunIn} would be of no use; null if a replay can begin there. */
+    /** Why a snapshot of the last epoch of {@code begunIn} would be of no use; null if it can be rolled forward. */
     static @Nullable String obstacleAfterTransfer(GroupParts parts, EpochHistory begunIn, EpochHistory known) {
         return obstacle(parts, begunIn.epoch(), charter(parts, begunIn.epoch(), List.of(begunIn)), known);
     }

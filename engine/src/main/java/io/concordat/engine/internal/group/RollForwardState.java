@@ -27,10 +27,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of an {@link EpochReplay}, and the machine that works on it. The base of each epoch is written, so that a
+ * The state of a {@link RollForward}, and the machine that works on it. The base of each epoch is written, so that a
  * restart continues there. Blocks. Confined to the applying loop, except for {@link #cancel}.
  */
-final class ReplayedState {
+final class RollForwardState {
     private final GroupParts parts;
     private final SnapshotStore store;
     private final MachineCalls calls;
@@ -41,7 +41,7 @@ final class ReplayedState {
     private @Nullable EpochExecution execution;
     private @Nullable Manifest written;
 
-    ReplayedState(GroupParts parts) {
+    RollForwardState(GroupParts parts) {
         this.parts = parts;
         this.store = parts.snapshots.store;
         this.calls = new MachineCalls(parts.name, parts.counters.failures);
@@ -54,7 +54,7 @@ final class ReplayedState {
      *
      * @param ofReplica the state with which the replica has just left, if there was one
      */
-    void open(ReplayStart from, @Nullable FrozenGroup ofReplica, EpochHistory known)
+    void open(RollForwardStart from, @Nullable FrozenGroup ofReplica, EpochHistory known)
             throws IOException, MalformedException, StartRefused {
         // On a base, the replica's machine may have written in open(), and this one would do so again.
         long least =
@@ -82,7 +82,7 @@ final class ReplayedState {
     }
 
     /** A base holds the configuration of its epoch, so no other member has to keep that. */
-    private HostSetup setup(ReplayStart from, View state, EpochHistory known)
+    private HostSetup setup(RollForwardStart from, View state, EpochHistory known)
             throws IOException, MalformedException, StartRefused {
         Configuration charter = from.charter();
         if (charter == null) {
@@ -95,7 +95,7 @@ final class ReplayedState {
             }
             charter = end.next().charterOf(parts.id);
         }
-        String obstacle = ReplayStart.obstacle(parts, from.epoch(), charter, known);
+        String obstacle = RollForwardStart.obstacle(parts, from.epoch(), charter, known);
         if (obstacle != null) {
             throw new IOException(obstacle);
         }

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
  * runs in them and the log is not written, so the member promises nothing, and a crash or a failure only loses work.
  * The old replica runs on until the first entries are proved. Confined to the group's loop.
  */
-final class EpochReplay {
-    private static final Logger LOG = Logs.of(EpochReplay.class);
+final class RollForward {
+    private static final Logger LOG = Logs.of(RollForward.class);
     private static final long REMIND_NANOS = SnapshotServer.PINNED_NANOS / 3;
 
     /** After a start, the members that have the entries or confirm the rules of epoch 0 may be the last to connect. */
@@ -39,10 +39,10 @@ final class EpochReplay {
     private final EpochLinks links;
     private final Owner owner;
     private final EpochFetch fetch;
-    private final ReplayedState state;
+    private final RollForwardState state;
 
     /** Where the present epoch begins. */
-    private ReplayStart from;
+    private RollForwardStart from;
 
     /** Null while the entries of the present epoch are being fetched. */
     private @Nullable EntryChain proved;
@@ -50,7 +50,7 @@ final class EpochReplay {
     private final long begunAt;
     private long remindedAt;
 
-    /** Another loop has the next step. Nothing else may use the store meanwhile, so the replay must not end. */
+    /** Another loop has the next step. Nothing else may use the store meanwhile, so the roll-forward must not end. */
     private boolean working;
 
     private volatile boolean over;
@@ -65,18 +65,18 @@ final class EpochReplay {
         /** {@code base} is durable, and belongs to the last epoch of {@code history}. */
         void built(EpochHistory history, Manifest base);
 
-        /** No machine runs for the replay any more. */
+        /** No machine runs for the roll-forward any more. */
         void failed(String reason);
     }
 
-    EpochReplay(GroupParts parts, EpochEntry entry, EpochLinks links, ReplayStart from, Owner owner) {
+    RollForward(GroupParts parts, EpochEntry entry, EpochLinks links, RollForwardStart from, Owner owner) {
         this.parts = parts;
         this.entry = entry;
         this.links = links;
         this.from = from;
         this.owner = owner;
         this.fetch = new EpochFetch(links, parts.snapshots.store, parts.log, owner::wake);
-        this.state = new ReplayedState(parts);
+        this.state = new RollForwardState(parts);
         this.begunAt = parts.node.now();
         this.remindedAt = begunAt - REMIND_NANOS;
     }
@@ -162,7 +162,7 @@ final class EpochReplay {
     }
 
     private void reached(EpochHistory known, Manifest base) {
-        from = new ReplayStart(known.following(from.epoch()), base.id().position(), base.storeBytes(), base, null);
+        from = new RollForwardStart(known.following(from.epoch()), base.id().position(), base.storeBytes(), base, null);
         proved = null;
         fetch.reset();
         owner.wake();

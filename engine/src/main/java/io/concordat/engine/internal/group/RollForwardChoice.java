@@ -15,8 +15,8 @@ import org.slf4j.Logger;
  * a change. In every unusual case it fetches the newest store, and the log says why. One object serves until the member
  * enters an epoch. Confined to the group's loop.
  */
-final class ReplayChoice {
-    private static final Logger LOG = Logs.of(ReplayChoice.class);
+final class RollForwardChoice {
+    private static final Logger LOG = Logs.of(RollForwardChoice.class);
 
     private static final int LONGEST_REMARK = 500;
 
@@ -28,25 +28,25 @@ final class ReplayChoice {
     /** The index of the last transfer that has outlasted a change. */
     private long outlasted = Long.MAX_VALUE;
 
-    /** The index at which the last replay has begun. */
+    /** The index at which the last roll-forward has begun. */
     private long begunAt;
 
-    /** Only a new snapshot is worth another replay. */
+    /** Only a new snapshot is worth another roll-forward. */
     private boolean failed;
 
-    /** A replay has failed after a transfer, as it does if all sources run release 0.12. */
+    /** A roll-forward has failed after a transfer, as it does if all sources run release 0.12. */
     private boolean wastedTransfer;
 
     /** Doubles whenever a source exceeds it, so that a store arrives even if all are slow. */
     private double toleratedLateness = 2;
 
-    /** When an obstacle first prevented a replay. */
+    /** When an obstacle first prevented a roll-forward. */
     private @Nullable Long obstructedAt;
 
     private @Nullable String unreported;
     private String remark = "";
 
-    ReplayChoice(GroupParts parts) {
+    RollForwardChoice(GroupParts parts) {
         this.parts = parts;
     }
 
@@ -60,7 +60,7 @@ final class ReplayChoice {
         if (!parts.node.epochs().isLargeStore(transfer.bytes())) {
             return false;
         }
-        String obstacle = ReplayStart.obstacleAfterTransfer(parts, begunIn, known);
+        String obstacle = RollForwardStart.obstacleAfterTransfer(parts, begunIn, known);
         if (wastedTransfer) {
             obstacle = "the missed epochs could not be executed after the last transfer. Pause the changes of the"
                     + " cluster, or correct that cause and restart this member";
@@ -85,12 +85,12 @@ final class ReplayChoice {
         failed = false;
     }
 
-    /** Null unless a replay begins now. */
+    /** Null unless a roll-forward begins now. */
     @Nullable
-    ReplayStart start(@Nullable Replica replica, @Nullable EpochHistory entered, EpochHistory known) {
+    RollForwardStart start(@Nullable Replica replica, @Nullable EpochHistory entered, EpochHistory known) {
         List<EpochHistory> configured = Stream.concat(Stream.ofNullable(entered), Stream.ofNullable(fetchedIn))
                 .toList();
-        ReplayStart start = failed ? null : ReplayStart.find(parts, replica, known, configured);
+        RollForwardStart start = failed ? null : RollForwardStart.find(parts, replica, known, configured);
         unreported = start == null ? null : start.obstacle(parts, known);
         if (unreported != null && obstructedAt == null) {
             obstructedAt = parts.node.now();
@@ -106,7 +106,7 @@ final class ReplayChoice {
     boolean obstacleMayPass() {
         return unreported != null
                 && obstructedAt != null
-                && parts.node.now() - obstructedAt <= EpochReplay.CONNECTING_NANOS;
+                && parts.node.now() - obstructedAt <= RollForward.CONNECTING_NANOS;
     }
 
     /** A transfer has begun, so the obstacle has become its reason. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member with a large store executes the epochs that it has missed. */
 @Tag("slow")
-class ReplayedEpochsTest {
+class RollForwardTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void aVoterThatMissesTheFirstChangeGetsTheEntries(String protocol) {
@@ -82,7 +82,7 @@ class ReplayedEpochsTest {
     }
 
     @Test
-    void aRollbackThatTheOldReplicaHasNoticedOutlastsTheReplay() {
+    void aRollbackThatTheOldReplicaHasNoticedOutlastsTheRollForward() {
         ChangingStores cluster = new ChangingStores("raft");
         SimulatedNode away = cluster.follower();
         cluster.script.change(next -> next.withSetting("snapshot.every-commands", "1000"));
@@ -148,7 +148,7 @@ class ReplayedEpochsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
-    void crashesDuringTheReplayCostNoFurtherTransfer(String protocol) {
+    void crashesDuringTheRollForwardCostNoFurtherTransfer(String protocol) {
         ChangingStores cluster = new ChangingStores(protocol);
         SimulatedNode added = cluster.join();
         cluster.write(10);
@@ -195,7 +195,7 @@ class ReplayedEpochsTest {
     /** Its links stay open. Sources that are silent for longer than a broken link lasts must not hold it. */
     @ParameterizedTest
     @CsvSource({"25000, 0", "60000, 1"})
-    void aShortOutageDuringTheReplayCostsNoTransfer(int silentMillis, int transfers) {
+    void aShortOutageDuringTheRollForwardCostsNoTransfer(int silentMillis, int transfers) {
         ChangingStores cluster = new ChangingStores("raft");
         SimulatedNode away = cluster.leave();
         cluster.change(3);
