@@ -110,6 +110,7 @@ final class ChangingNodes {
     }
 
     ChangingNodes(String protocol, int voters) {
+        network.release = null;
         network.opens = false;
         Roster roster = new Roster(
                 protocol,

@@ -6,6 +6,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
+import io.concordat.change.internal.Release;
 import io.concordat.config.Limits;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientDialer;
@@ -33,6 +34,9 @@ final class FakeNodes implements ClientDialer {
     final Set<Integer> down = new TreeSet<>();
     final Set<Integer> inTransit = new TreeSet<>();
     final List<Integer> dialled = new ArrayList<>();
+    /** What the nodes report in a status without a hash of the state. Null leaves the answer to the test. */
+    String release = Release.NUMBER;
+
     String rejection = "";
 
     String rejectionText = "rejected";
@@ -124,6 +128,10 @@ final class FakeNodes implements ClientDialer {
     private void took(Arrived what) {
         if (isRollCall(what.frame)) {
             answerRollCall(what);
+        } else if (release != null
+                && what.frame.kind() == Frame.Kind.STATUS
+                && statusRequest(what.frame).getAtIndex() == Long.MAX_VALUE) {
+            answer(what, ClientWire.StatusReply.newBuilder().setRelease(release));
         } else if (opens
                 && what.frame.kind() == Frame.Kind.BUNDLE
                 && what.bundle().kind() != Bundle.Kind.COMMANDS) {
@@ -149,10 +157,13 @@ final class FakeNodes implements ClientDialer {
         rollCalls.add(what);
         ClientWire.StatusReply view = views.get(what.node());
         if (view != null) {
-            long id = statusRequest(what.frame).getId();
-            what.wire.say(Frame.of(
-                    Frame.Kind.STATUS_REPLY, 0, Protobuf.encode(view.toBuilder().setId(id)), Bytes.EMPTY));
+            answer(what, view.toBuilder());
         }
+    }
+
+    private void answer(Arrived what, ClientWire.StatusReply.Builder status) {
+        long id = statusRequest(what.frame).getId();
+        what.wire.say(Frame.of(Frame.Kind.STATUS_REPLY, 0, Protobuf.encode(status.setId(id)), Bytes.EMPTY));
     }
 
     /** Another node leads, and says so in the next roll call. */

@@ -42,6 +42,11 @@ public final class FlowControl {
         most = (long) BATCHES_IN_FLIGHT * limits.batchBytes();
     }
 
+    /** The bound on the bytes that all sessions have in flight. */
+    public long mostBytes() {
+        return most;
+    }
+
     /** Whether {@code session} may send a bundle now. If not, it is pumped when its turn comes. */
     public boolean admits(Runnable session) {
         if (inFlight < most && (waiting.isEmpty() || session == turn)) {

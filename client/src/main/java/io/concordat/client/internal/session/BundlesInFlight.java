@@ -6,6 +6,8 @@ import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.Messages;
 import io.concordat.client.internal.link.SentBundle;
+import io.concordat.config.Limits;
+import io.concordat.runtime.internal.Overlap;
 import io.concordat.transport.Frame;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +16,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bundles of commands that one session has sent, until they are answered or given up. Once one is given up, the
  * session waits for the others and then goes back to the first command without a result. Confined to the loop.
+ *
+ * <p>Their bytes stay within {@code limits.session-pending-bytes}, because a member would refuse more even while it is
+ * idle, and each refusal costs a pause. A bundle is <em>full</em> at a small part of that limit. So several are in
+ * flight, and one is signed while others are sent, synced and executed.
  */
 final class BundlesInFlight {
+    /** Ample for the header and signature of the next bundle, and for a keep-alive beside it. */
+    private static final int HEADERS = 1 << 10;
+
     private final ClientContext context;
     private final CommandWindow window;
     private final SessionPace pace;
@@ -28,6 +37,12 @@ final class BundlesInFlight {
 
     private long bytes;
     private boolean goBack;
+    /**
+     * Whether the member may be one that refuses {@linkplain GroupConnection#acceptsEarlyBundles early bundles}. A
+     * session that fills its limit would then be refused after most answers. So it sends few large bundles, as the
+     * clients of those releases do.
+     */
+    private boolean oldMember = true;
 
     BundlesInFlight(ClientContext context, CommandWindow window, SessionPace pace) {
         this.context = context;
@@ -41,7 +56,25 @@ final class BundlesInFlight {
 
     /** How many commands the next bundle may take; 0 if none may be sent now. */
     int room() {
-        return goBack ? 0 : pace.room(awaited);
+        boolean full = !oldMember && bytes < context.transfers.bytesPerAttempt() && window.hasUnsent(fullBundle());
+        return goBack ? 0 : pace.room(awaited, full);
+    }
+
+    /** Takes the next bundle, of up to {@code room} new commands, from the window. Null if none waits or fits. */
+    CommandWindow.@Nullable Sending next(int room) {
+        Limits limits = context.setup.limits();
+        long free = awaited.isEmpty() ? Long.MAX_VALUE : limits.sessionPendingBytes() - bytes - HEADERS;
+        if (oldMember) {
+            boolean overfills = free < limits.bundleBytes() && window.hasUnsent(free);
+            return overfills ? null : window.nextSending(room, context.transfers.bytesPerAttempt(), free);
+        }
+        return window.nextSending(room, fullBundle(), free);
+    }
+
+    /** A bundle of this size takes no further command. */
+    private long fullBundle() {
+        long most = Math.min(context.setup.limits().sessionPendingBytes(), context.flow.mostBytes());
+        return Math.min(most / Overlap.MOST, context.transfers.bytesPerAttempt());
     }
 
     boolean mustGoBack() {
@@ -61,6 +94,9 @@ final class BundlesInFlight {
     void send(GroupConnection leader, Bundle bundle, long deadline) {
         repeatToNewVoters();
         int size = bundle.encoded().length();
+        if (size >= fullBundle()) {
+            oldMember = !leader.acceptsEarlyBundles();
+        }
         bytes += size;
         long queued = context.flow.sent(size);
         long giveUpAt = context.now() + attemptNanos() + context.transfers.beforeCopy(queued);

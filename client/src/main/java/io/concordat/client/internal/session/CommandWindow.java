@@ -32,9 +32,6 @@ final class CommandWindow {
     /** Counted for each command besides its bytes, so that empty commands are bounded too. */
     static final int OVERHEAD = 64;
 
-    /** Ample for the headers and signatures of the bundles in flight. */
-    private static final int HEADERS = 1 << 10;
-
     static final Outcome.Refused OVERLOADED = new Outcome.Refused(
             ErrorCode.BUSY.name(),
             "the group is overloaded, and could not have executed the command in time;"
@@ -212,23 +209,24 @@ final class CommandWindow {
 
     /**
      * The next bundle: first commands to repeat, then new ones until it has enough commands or bytes. Null when there
-     * are none, or no room for them.
+     * are none, or if they would exceed {@code mostBytes}.
      */
     @Nullable
-    Sending nextSending(int enoughCommands, long enoughBytes) {
-        if (overfillsSession()) {
-            return null;
-        }
+    Sending nextSending(int enoughCommands, long enoughBytes, long mostBytes) {
         long first = sendAt;
         int size = 0;
         long deadline = Long.MIN_VALUE;
         List<Bytes> commands = new ArrayList<>();
         Bundle again = unanswered.get(first);
+        if (again != null && again.payload().length() > mostBytes) {
+            return null;
+        }
+        long most = Math.min(mostBytes, limits.bundleBytes());
         Long following = unanswered.higherKey(first);
         long end = again != null ? first + again.count() : following != null ? following : Long.MAX_VALUE;
         while (commands.size() < limits.bundleCommands() && sendAt < end) {
             PendingCommand command = sendAt < next ? at(sendAt) : firstQueued();
-            if (command == null || size + 4 + command.bytes.length() > limits.bundleBytes()) {
+            if (command == null || size + 4 + command.bytes.length() > most) {
                 break;
             }
             if (sendAt == next && (size >= enoughBytes || commands.size() >= enoughCommands)) {
@@ -248,37 +246,19 @@ final class CommandWindow {
         return commands.isEmpty() ? null : new Sending(first, commands, deadline, same ? again : null);
     }
 
-    /**
-     * Whether the next bundle and those in flight exceed what a node admits for one session. The node would refuse it
-     * even while idle, and each refusal costs a pause of up to a second, so a backlog would never shrink.
-     */
-    private boolean overfillsSession() {
-        int room = limits.sessionPendingBytes() - HEADERS;
-        if (held.get() <= room) {
+    /** Whether the commands that wait to be sent have so many bytes. */
+    boolean hasUnsent(long bytes) {
+        if (held.get() < bytes) {
             return false;
         }
-        long sent = 0;
-        for (long number = base; number < sendAt; number++) {
-            sent += at(number).resolved ? 0 : 4 + at(number).bytes.length();
-        }
-        return sent > 0 && sent + limits.bundleBytes() > room && sent + sizeOfNextBundle() > room;
-    }
-
-    /** At most. */
-    private long sizeOfNextBundle() {
-        Iterator<PendingCommand> queued = queue.iterator();
         long size = 0;
-        for (long number = sendAt; number < sendAt + limits.bundleCommands(); number++) {
-            if (number >= next && !queued.hasNext()) {
-                break;
-            }
-            long more = 4L + (number < next ? at(number) : queued.next()).bytes.length();
-            if (size + more > limits.bundleBytes()) {
-                break;
-            }
-            size += more;
+        for (long number = sendAt; size < bytes && number < next; number++) {
+            size += 4 + at(number).bytes.length();
         }
-        return size;
+        for (Iterator<PendingCommand> queued = queue.iterator(); size < bytes && queued.hasNext(); ) {
+            size += 4 + queued.next().bytes.length();
+        }
+        return size >= bytes;
     }
 
     /**

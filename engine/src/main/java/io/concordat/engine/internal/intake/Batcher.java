@@ -31,7 +31,8 @@ import java.util.TreeMap;
  * bundles that this replica cannot propose.
  *
  * <p>Batches grow with the load: while {@link #UNSYNCED} proposals are not yet synced, or {@link BatchPace} holds
- * the next one back, only a full batch follows. The {@link WorkWindow} bounds both.
+ * the next one back, only a full batch follows. Half of {@code limits.batch-bytes} counts as full. The {@link
+ * WorkWindow} bounds both.
  */
 public final class Batcher {
     /** However long decisions wait in queues, commands are held back no longer than this. */
@@ -89,13 +90,15 @@ public final class Batcher {
     public void bundle(Arrival arrival) {
         arrival.taken().run();
         Entry entry = pending.admit(arrival, context.now());
-        if (entry == null) {
-            return;
+        if (entry != null) {
+            take(entry);
         }
+    }
+
+    private void take(Entry entry) {
         ClientFrames.Refusal refusal = custody.refusal(entry.bundle(), intake);
         if (refusal != null) {
             pending.refuse(List.of(entry), refusal);
-
         } else {
             add(entry);
         }
@@ -124,6 +127,7 @@ public final class Batcher {
 
     /** Proposes what waits, as far as there is room. */
     public void next(long now) {
+        pending.noLongerEarly().forEach(this::take);
         pending.divideCapacity();
         if (leads()) {
             propose(now);
@@ -141,7 +145,8 @@ public final class Batcher {
         }
 
         while (leads() && intake.taken() && protocol.proposable()) {
-            boolean full = queue.bytes() >= window.fullBatch(batchBytes).bytes();
+            // A larger batch would save little, and take so long that Overlap would mistake its time for a queue.
+            boolean full = queue.bytes() >= window.fullBatch(batchBytes / 2).bytes();
             boolean room = full
                     ? progress.unsyncedProposals() < MAX_UNSYNCED
                     : progress.unsyncedProposals() < UNSYNCED

@@ -93,7 +93,7 @@ final class SharedCustody implements Custody {
     private void passOn() {
         queue.drain();
         deadlines.leaderChanged();
-        pending.all().forEach(replica.role().role().leads() ? queue::add : this::awaitFromPrimary);
+        pending.passed().forEach(replica.role().role().leads() ? queue::add : this::awaitFromPrimary);
     }
 
     @Override
