@@ -2,6 +2,7 @@ package io.concordat.cli.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -21,11 +22,14 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientTableTest {
@@ -114,6 +118,52 @@ class ClientTableTest {
                     assertThat(e.exit()).isEqualTo(2);
                     assertThat(e.line(false)).contains("keys.txt, row 4: ", mistake);
                 });
+    }
+
+    static Stream<Arguments> misleadingSheets() {
+        return Stream.of(
+                arguments("\nold write:g:a/\uff0cread:g:b", "contains another right"),
+                arguments("\nold read:g:a/+Write:*:", "contains another right"),
+                arguments("\nnew\tnone\t\"# until May:\nold all\n# changed\"", "quote stays open"),
+                arguments("\nold none \"# a 5\"\" disk", "quote stays open"),
+                arguments("\n# note\t\"closed\"\t\"open\nold all\n#\"", "quote stays open"),
+                arguments("\n\"# until May:\nold all\n#\"", "quote stays open"),
+                arguments("old\tall\n#N/A\tnone", "error value"),
+                arguments("old\tall\n\"#NAME?\"\t\"read:g:a,read:g:b\"", "error value"),
+                arguments("old\tall\n#BEZUG!\t#BEZUG!", "error value"),
+                arguments("\nold\twrite:g:shop #7/\t", "contains ' #'"),
+                arguments("\nold\twrite:g:shop\u00a0# 7\t# note", "contains ' #'"),
+                arguments("NAME\tRIGHTS\nold\t\tall", "RIGHTS cell is empty"),
+                arguments("shop\tnone\tshop.txt\nold\t \tall", "RIGHTS cell is empty"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("misleadingSheets")
+    void aRowThatASheetShowsOtherwiseIsRefused(String text, String mistake) {
+        assertThatThrownBy(() -> applied(text)).hasMessageContainingAll("keys.txt, row 2: ", mistake);
+    }
+
+    static Stream<Arguments> typedTables() {
+        return Stream.of(
+                arguments("old\t\tread:g:a", "read:g:a", ""),
+                arguments("NAME\t\tRIGHTS\nold\t\tnone\nnew\tall\tno name.txt\t# new", "none", ""),
+                arguments("#NAME\tRIGHTS\n#old\tall\n#WAIT!\task\nold\tnone\t#7 \t# \"a\" 5\" disk", "none", ""),
+                arguments("old\tnone\t\"# a\t\"\"b\"\"\"", "none", ""),
+                arguments("old\tread:g:a # see \"b\n# c \"d", "read:g:a", ""),
+                arguments("old read:g:thread:g:,read:g:x:read:users:", "read:g:thread:g:,read:g:x:read:users:", ""),
+                arguments("old\tread:g:shop #7/", "read:g:shop", "row 1: its last prefix ends"),
+                arguments("#N/A all\nold none", "none", "row 1: it is skipped"),
+                arguments("old none # a\u2028new all", "none", "row 1: its comment goes on"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("typedTables")
+    void alignedColumnsAndCommentsStayValidAndDoubtfulOnesGetAWarning(String text, String rights, String warning)
+            throws IOException {
+        assertThat(RightOptions.shown(applied(text).rights(key("old")))).isEqualTo(rights);
+        assertThat(ClientTable.read(home.resolve("keys.txt")).warnings())
+                .hasSize(warning.isEmpty() ? 0 : 1)
+                .allMatch(given -> given.contains(warning));
     }
 
     @Test
