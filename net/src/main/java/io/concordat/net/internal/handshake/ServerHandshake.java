@@ -36,6 +36,7 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
     private @Nullable ScheduledFuture<?> timeout;
     private boolean checked;
     private boolean removedNode;
+    private boolean enrolling;
 
     public ServerHandshake(
             Endpoint endpoint,
@@ -83,7 +84,11 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
             // It may dial for as long as it runs, and no operator of this node can change that. BUSY means that
             // another attempt or process has the link, which logs a second process once.
             LOG.debug("refused {}: {}", ctx.channel().remoteAddress(), refusal);
-        } else if (endpoint.counters().mayLog()) {
+        } else if (enrolling && endpoint.counters().mayLog()) {
+            LOG.info(
+                    "refused {}, whose key is unknown here. That is normal while a change adds the key",
+                    ctx.channel().remoteAddress());
+        } else if (!enrolling && endpoint.counters().mayLog()) {
             LOG.warn("refused {}: {}", ctx.channel().remoteAddress(), refusal);
         }
     }
@@ -113,6 +118,7 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
             }
         }
         if (endpoint.tls() && !role.enrolled(key)) {
+            enrolling = role.mayBeEnrolling(key);
             return NOT_ENROLLED;
         }
         RejectReason mismatch = endpoint.mismatch(theirs);
@@ -172,6 +178,11 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
 
         /** Whether the key may use this port. */
         boolean enrolled(Bytes key);
+
+        /** Called for each refusal of a key that is not enrolled. Returns whether a change may be about to add it. */
+        default boolean mayBeEnrolling(Bytes key) {
+            return false;
+        }
 
         /**
          * Takes over a connection whose cluster, configuration, version and receiver agree: answers the hello and
