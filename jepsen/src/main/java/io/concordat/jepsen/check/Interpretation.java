@@ -21,6 +21,7 @@ import io.concordat.jepsen.model.internal.IsolationLevel;
 import io.concordat.jepsen.model.internal.MicroOperation;
 import io.concordat.jepsen.model.internal.Transactions;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -288,6 +289,9 @@ public final class Interpretation {
         if (verdict == Validity.VALID && model instanceof Broadcast && !endsWithRead()) {
             notes.add("no read follows the last acknowledged broadcast, so a lost message may go unnoticed");
         }
+        if (verdict == Validity.VALID && model instanceof Broadcast && !readsAnyMessage()) {
+            notes.add("no read has returned any message, so the history does not show that messages arrive");
+        }
         if (startMatters) {
             noteOtherStart(verdict, budget).ifPresent(notes::add);
         }
@@ -362,6 +366,11 @@ public final class Interpretation {
             // This search may get further than the first one did. Its failure must not cost the verdict.
             return Validity.UNKNOWN;
         }
+    }
+
+    private boolean readsAnyMessage() {
+        return history.operations().stream()
+                .anyMatch(o -> model.readOnly(o) && o.result() instanceof Collection<?> read && !read.isEmpty());
     }
 
     private boolean endsWithRead() {

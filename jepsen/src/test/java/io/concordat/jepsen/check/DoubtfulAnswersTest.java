@@ -47,6 +47,15 @@ class DoubtfulAnswersTest {
         assertThat(notes(stale + operation(1, "read", "nil", "[1]"))).isEmpty();
     }
 
+    @Test
+    void broadcastsThatNobodyHasReadAreNoted() throws IOException {
+        String unanswered = operation(0, "broadcast", "1", "1").replace(":ok", ":info");
+        assertThat(notes(unanswered + operation(1, "read", "nil", "[]")))
+                .anyMatch(note -> note.contains("no read has returned any message"));
+        assertThat(notes(unanswered + operation(1, "read", "nil", "[1]")))
+                .noneMatch(note -> note.contains("no read has"));
+    }
+
     private static String operation(int process, String f, String call, String answer) {
         String event = "{:process %s :type :%s :f :%s :value %s}%n";
         return event.formatted(process, "invoke", f, call) + event.formatted(process, "ok", f, answer);
