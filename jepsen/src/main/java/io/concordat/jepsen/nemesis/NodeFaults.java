@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.function.ToLongFunction;
@@ -72,14 +71,11 @@ final class NodeFaults {
         nodes.forEach(context.processes()::kill);
     }
 
-    /** Returns to how many nodes it was delivered. */
-    private static int signal(NemesisContext context, List<Integer> nodes, String signal)
+    private static void signal(NemesisContext context, List<Integer> nodes, String signal)
             throws IOException, InterruptedException {
-        int delivered = 0;
         for (int node : nodes) {
-            delivered += context.processes().signal(node, signal) ? 1 : 0;
+            context.processes().signal(node, signal);
         }
-        return delivered;
     }
 
     static Nemesis kill() {
@@ -142,35 +138,27 @@ final class NodeFaults {
                 .with(Tool.OWN_DISKS);
     }
 
-    /** Each stop is a sign, because it delays operations less than the warm-up of the nodes does. */
+    /** Stops and continues a process ten times a second. */
     static Nemesis cpu() {
-        Injection injection = (context, target) -> {
-            AtomicInteger stops = new AtomicInteger();
-            return inject(context, target, stops::get, (same, nodes) -> squeeze(context, nodes, stops));
-        };
-        return Nemesis.of("cpu", "leaves node processes a fifth of their processor time", injection)
-                .withTargets(ALL);
-    }
-
-    /** Stops and continues the processes ten times a second. */
-    private static Healing squeeze(NemesisContext context, List<Integer> nodes, AtomicInteger stops) {
-        CountDownLatch healed = new CountDownLatch(1);
-        FutureTask<Void> squeeze = new FutureTask<>(() -> {
-            while (!healed.await(CPU_SLICE_MILLIS, TimeUnit.MILLISECONDS)) {
-                stops.addAndGet(signal(context, nodes, "STOP"));
-                TimeUnit.MILLISECONDS.sleep(CPU_PERIOD_MILLIS - CPU_SLICE_MILLIS);
+        return nodes("cpu", "leaves node processes a fifth of their processor time", (context, nodes) -> {
+            CountDownLatch healed = new CountDownLatch(1);
+            FutureTask<Void> squeeze = new FutureTask<>(() -> {
+                while (!healed.await(CPU_SLICE_MILLIS, TimeUnit.MILLISECONDS)) {
+                    signal(context, nodes, "STOP");
+                    TimeUnit.MILLISECONDS.sleep(CPU_PERIOD_MILLIS - CPU_SLICE_MILLIS);
+                    signal(context, nodes, "CONT");
+                }
+                return null;
+            });
+            Thread thread = new Thread(squeeze, "cpu-squeeze");
+            thread.setDaemon(true);
+            thread.start();
+            return () -> {
+                healed.countDown();
+                thread.join();
                 signal(context, nodes, "CONT");
-            }
-            return null;
+            };
         });
-        Thread thread = new Thread(squeeze, "cpu-squeeze");
-        thread.setDaemon(true);
-        thread.start();
-        return () -> {
-            healed.countDown();
-            thread.join();
-            signal(context, nodes, "CONT");
-        };
     }
 
     static Nemesis memory() {

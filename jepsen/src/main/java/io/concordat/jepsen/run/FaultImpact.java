@@ -22,9 +22,6 @@ public final class FaultImpact {
     /** The effect lasts a little longer than the fault: leaders are elected, connections made again. */
     private static final long AFTERMATH_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final double USUAL_SHARE = 0.99;
-    private static final long MIN_SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
     private FaultImpact() {}
 
     /**
@@ -32,7 +29,7 @@ public final class FaultImpact {
      *
      * @param fired how often it struck
      * @param failed operations that failed or had no answer
-     * @param slow operations that were answered late
+     * @param slow operations that were answered late, unless chance explains them
      * @param signs of those faults during which operations were in flight
      * @param answered operations that began and were answered during a fault
      * @param silent faults with a quorum during which no operation was answered
@@ -115,7 +112,7 @@ public final class FaultImpact {
         List<Call> calm = calls.stream()
                 .filter(call -> faults.stream().noneMatch(call::affectedBy))
                 .toList();
-        long slow = slowNanos(calm);
+        Yardstick yardstick = new Yardstick(calm, faults);
         // What fails without faults too, such as a compare-and-set, is an answer.
         Set<String> mayFail = calm.stream()
                 .filter(call -> call.end() == HistoryEvent.Type.FAIL)
@@ -125,20 +122,13 @@ public final class FaultImpact {
         for (String name : names) {
             List<FaultSpan> own =
                     faults.stream().filter(f -> f.nemesis().equals(name)).toList();
-            int failed = 0;
-            int late = 0;
-            for (Call call : calls) {
-                if (own.stream().noneMatch(call::affectedBy)) {
-                    continue;
-                }
-                if (call.end() == HistoryEvent.Type.INFO
-                        || (call.end() == HistoryEvent.Type.FAIL
-                                && !mayFail.contains(call.invocation().f()))) {
-                    failed++;
-                } else if (call.nanos() > slow) {
-                    late++;
-                }
-            }
+            Map<Boolean, List<Call>> byFailure = calls.stream()
+                    .filter(call -> own.stream().anyMatch(call::affectedBy))
+                    .collect(Collectors.partitioningBy(call -> call.end() == HistoryEvent.Type.INFO
+                            || (call.end() == HistoryEvent.Type.FAIL
+                                    && !mayFail.contains(call.invocation().f()))));
+            int failed = byFailure.getOrDefault(true, List.of()).size();
+            int late = yardstick.delayed(byFailure.getOrDefault(false, List.of()), own, failed > 0);
             int signs = own.stream()
                     .filter(f -> calls.stream().anyMatch(call -> call.affectedBy(f)))
                     .mapToInt(FaultSpan::signs)
@@ -183,18 +173,5 @@ public final class FaultImpact {
             last = answered;
         }
         return longest;
-    }
-
-    /** Twice the time in which 99 of 100 operations are answered without faults. */
-    private static long slowNanos(List<Call> calm) {
-        long[] times = calm.stream()
-                .filter(call -> call.end() == HistoryEvent.Type.OK)
-                .mapToLong(Call::nanos)
-                .sorted()
-                .toArray();
-        long usual = times.length == 0
-                ? MIN_SLOW_NANOS
-                : times[(int) Math.min(times.length - 1, times.length * USUAL_SHARE)];
-        return Math.max(MIN_SLOW_NANOS, usual * 2);
     }
 }

@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
 public final class TestRun {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
     private static final Duration POLL = Duration.ofMillis(50);
-    /** Without faults at first: latencies under faults are compared with these. */
-    private static final Duration CALM = Duration.ofSeconds(2);
+    private static final Duration SHORTEST_CALM = Duration.ofSeconds(2);
+    private static final Duration LONGEST_CALM = Duration.ofSeconds(8);
 
     private final RunPlan plan;
     private final ClusterWorkload workload;
@@ -173,12 +173,12 @@ public final class TestRun {
             while (!connected && stopped.getCount() > 0 && System.nanoTime() - deadline < 0) {
                 connected = clients.awaitConnected(POLL);
             }
-            stopped.await(CALM.toNanos(), TimeUnit.NANOSECONDS);
+            stopped.await(calm().toNanos(), TimeUnit.NANOSECONDS);
             NemesisContext context = new NemesisContext(cluster, new Random(random.nextLong()), tools, clients);
             corrupted = context::corrupted;
             FaultScheduler running = new FaultScheduler(context, plan.nemeses(), random.nextLong(), recording(log));
             scheduler = running;
-            Duration left = plan.time().minus(CALM);
+            Duration left = plan.time().minus(calm());
             if (stopped.getCount() > 0) {
                 running.run(left.isNegative() ? Duration.ZERO : left);
             }
@@ -186,6 +186,12 @@ public final class TestRun {
                 log.defect("a fault could not be started or healed: " + running.failure());
             }
         }
+    }
+
+    /** The time without faults at first, in which the nodes warm up and the {@link Yardstick} is measured. */
+    private Duration calm() {
+        long share = plan.time().dividedBy(8).toMillis();
+        return Duration.ofMillis(Math.max(SHORTEST_CALM.toMillis(), Math.min(LONGEST_CALM.toMillis(), share)));
     }
 
     private void watchStates(TestedCluster cluster, RunLog log) throws InterruptedException {

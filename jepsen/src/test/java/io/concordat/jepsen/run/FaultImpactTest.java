@@ -47,6 +47,68 @@ class FaultImpactTest {
         assertThat(kill).isEqualTo(new FaultImpact.Count(1, 1, 1, 0, 2, 0));
     }
 
+    /** One operation after the other. */
+    private void steady(long fromMillis, long toMillis, long millisEach) {
+        for (long at = fromMillis; at + millisEach < toMillis; at += millisEach) {
+            operation(at, at + millisEach, HistoryEvent.Type.OK);
+        }
+    }
+
+    private FaultImpact.Count fromTenToFifteenSeconds() {
+        return counts(fault("pause", 10_000, 15_000, 0, true)).get("pause");
+    }
+
+    @Test
+    void aRaisedMedianIsHarmEvenIfNoOperationIsLate() {
+        steady(0, 10_000, 3);
+        steady(10_000, 15_000, 10);
+
+        assertThat(fromTenToFifteenSeconds().slow()).isEqualTo(499);
+    }
+
+    @Test
+    void theWarmUpDoesNotHideRecurringStalls() {
+        steady(0, 5_000, 100);
+        steady(5_000, 10_000, 3);
+        for (long at = 10_000; at < 15_000; at += 500) {
+            steady(at, at + 400, 3);
+            operation(at + 400, at + 450, HistoryEvent.Type.OK);
+        }
+
+        assertThat(fromTenToFifteenSeconds().slow()).isEqualTo(10);
+    }
+
+    @Test
+    void oneStallOfAllClientsInTheMiddleOfAFaultProvesNothing() {
+        steady(0, 12_000, 3);
+        for (int client = 0; client < 8; client++) {
+            operation(12_000 + client, 12_900, HistoryEvent.Type.OK);
+        }
+        steady(12_900, 17_000, 3);
+
+        assertThat(fromTenToFifteenSeconds().hurt()).isZero();
+        assertThat(fromTenToFifteenSeconds().tested()).isFalse();
+    }
+
+    @Test
+    void stallsThatAreAsFrequentWithoutTheFaultProveNothing() {
+        for (long at = 0; at < 17_000; at += 1_000) {
+            operation(at, at + 50, HistoryEvent.Type.OK);
+            steady(at + 50, at + 1_000, 3);
+        }
+
+        assertThat(fromTenToFifteenSeconds().tested()).isFalse();
+    }
+
+    @Test
+    void aLongStallThatBeginsWithTheFaultIsHarm() {
+        steady(0, 10_000, 3);
+        operation(10_000, 10_300, HistoryEvent.Type.OK);
+        steady(10_300, 17_000, 3);
+
+        assertThat(fromTenToFifteenSeconds().slow()).isOne();
+    }
+
     @Test
     void theEffectLastsALittleLongerThanTheFault() {
         calm();

@@ -30,8 +30,6 @@ class ShortRunTest {
     /** Far fewer than a quiet machine answers. */
     private static final int MIN_ANSWERED = 100;
 
-    private static final List<String> HARDLY_NOTICED = List.of("transfer", "cpu");
-
     @RegisterExtension
     static final ClusterUnderTest RAFT = ClusterUnderTest.of("raft", 3).lasting(TIME);
 
@@ -93,9 +91,10 @@ class ShortRunTest {
             assertThat(result.counts().values())
                     .allMatch(count -> count.answered() > 0)
                     .anyMatch(count -> count.fired() > 0 && count.answered() > MIN_ANSWERED / 10);
-            assertThat(result.counts().entrySet())
-                    .filteredOn(fault -> HARDLY_NOTICED.contains(fault.getKey()))
-                    .allMatch(fault -> fault.getValue().signs() > 0, "left signs");
+            FaultImpact.Count transfers = result.counts().get("transfer");
+            if (transfers != null) {
+                assertThat(transfers.signs()).as("transfers that took effect").isPositive();
+            }
             leavesEverythingBehind(result);
         }
     }

@@ -1,0 +1,131 @@
+package io.concordat.jepsen.run;
+
+import io.concordat.jepsen.history.HistoryEvent;
+import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
+import io.concordat.jepsen.run.FaultImpact.Call;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Tells whether faults have delayed operations, by comparing those with calm operations. Any run has outliers, such as
+ * a pause for garbage collection, which delays all operations in flight. So late operations prove a fault only if they
+ * recur, or if they begin with it.
+ */
+final class Yardstick {
+    private static final double USUAL_SHARE = 0.99;
+    private static final long MIN_LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final int FEWEST_FOR_MEDIAN = 20;
+
+    /** By this factor, late operations must exceed what chance explains. */
+    private static final int BEYOND_CHANCE = 4;
+
+    private final List<Call> usual;
+    private final long lateNanos;
+    private final Map<String, Long> medians;
+
+    /**
+     * The first half of the operations before the first fault is the warm-up, in which the nodes compile their code.
+     *
+     * @param calm the operations that touch no fault, in the order of their completions
+     */
+    Yardstick(List<Call> calm, List<FaultSpan> faults) {
+        long first = faults.stream().mapToLong(FaultSpan::from).min().orElse(Long.MAX_VALUE);
+        usual = calm.stream()
+                .skip(calm.stream().filter(call -> call.to() < first).count() / 2)
+                .filter(call -> call.end() == HistoryEvent.Type.OK)
+                .toList();
+        lateNanos = Math.max(MIN_LATE_NANOS, 2 * (usual.isEmpty() ? MIN_LATE_NANOS : quantile(usual, USUAL_SHARE)));
+        medians = medians(usual);
+    }
+
+    /**
+     * How many of the answers the faults have delayed.
+     *
+     * @param answers to the operations that touch these faults
+     * @param proved whether failed operations show that the faults had an effect
+     */
+    int delayed(List<Call> answers, List<FaultSpan> faults, boolean proved) {
+        List<Predicate<Call>> delays = new ArrayList<>();
+        for (FaultSpan fault : faults) {
+            medians(answers.stream().filter(call -> call.answeredDuring(fault)).toList())
+                    .forEach((f, median) -> {
+                        Long calm = medians.get(f);
+                        if (calm != null && median > 2 * calm) {
+                            delays.add(call -> call.answeredDuring(fault)
+                                    && call.invocation().f().equals(f)
+                                    && call.nanos() > 2 * calm);
+                        }
+                    });
+        }
+        if (proved || !delays.isEmpty() || stallsRecur(answers) || stallsBeginWith(faults, answers)) {
+            delays.add(this::isLate);
+        }
+        return (int) answers.stream()
+                .filter(call -> delays.stream().anyMatch(delay -> delay.test(call)))
+                .count();
+    }
+
+    private boolean isLate(Call call) {
+        return call.nanos() > lateNanos;
+    }
+
+    /** The calm sample is short, so it may just have missed a stall. */
+    private boolean stallsRecur(List<Call> answers) {
+        double byChance = (stalls(usual) + 1.0) * answers.size() / Math.max(1, usual.size());
+        return stalls(answers) >= BEYOND_CHANCE * Math.max(1, byChance);
+    }
+
+    /** Late operations that overlap may have one cause, and count once. */
+    private int stalls(List<Call> calls) {
+        int stalls = 0;
+        long until = Long.MIN_VALUE;
+        for (Call call : calls.stream()
+                .filter(this::isLate)
+                .sorted(Comparator.comparingLong(Call::to))
+                .toList()) {
+            if (call.from() >= until) {
+                stalls++;
+                until = call.to();
+            }
+        }
+        return stalls;
+    }
+
+    /** The loss of a leader stalls the clients only once, but at the moment of the injection. */
+    private boolean stallsBeginWith(List<FaultSpan> faults, List<Call> answers) {
+        long stalled = 0;
+        for (FaultSpan fault : faults) {
+            stalled += answers.stream()
+                    .filter(call ->
+                            isLate(call) && call.to() >= fault.from() && call.from() <= fault.injected() + lateNanos)
+                    .mapToLong(Call::nanos)
+                    .max()
+                    .orElse(0);
+        }
+        return stalled >= BEYOND_CHANCE * lateNanos;
+    }
+
+    /** For each function apart, because the median of fast reads and slow writes jumps between the two. */
+    private static Map<String, Long> medians(List<Call> calls) {
+        Map<String, Long> medians = new HashMap<>();
+        calls.stream()
+                .collect(Collectors.groupingBy(call -> call.invocation().f()))
+                .forEach((f, alike) -> {
+                    if (alike.size() >= FEWEST_FOR_MEDIAN) {
+                        medians.put(f, quantile(alike, 0.5));
+                    }
+                });
+        return medians;
+    }
+
+    private static long quantile(List<Call> calls, double share) {
+        long[] times = calls.stream().mapToLong(Call::nanos).sorted().toArray();
+        return times[(int) (times.length * share)];
+    }
+}
