@@ -27,6 +27,7 @@ module io.concordat.core {
             io.concordat.simulation;
     exports io.concordat.batch.internal to
             io.concordat.engine,
+            io.concordat.node,
             io.concordat.pbft,
             io.concordat.simulation;
     exports io.concordat.change.internal to

@@ -1,14 +1,44 @@
 package io.concordat.api;
 
 import io.concordat.bytes.Bytes;
+import java.time.DateTimeException;
+import java.time.Instant;
 
 /** Context of every change of the state: the time, and events to sessions. */
 public interface Expiry {
     /**
-     * The only clock of a state machine: nanoseconds since the group began. It does not advance while there is no
-     * leader.
+     * The clock for durations: nanoseconds since the group began. It never goes back, and does not advance while there
+     * is no leader. So never turn a {@link #date} into cluster time.
      */
     long clusterNanos();
+
+    /**
+     * The leader's wall clock when it proposed this batch, in whole milliseconds. It is equal at all replicas and in
+     * every replay. Like {@code now()} in a database it can be wrong, and can step back, so order by {@link
+     * Command#index}. Under PBFT only {@code pbft.date-tolerance} keeps a primary from choosing it.
+     *
+     * <p>A class that wraps a context must forward this method.
+     *
+     * @throws DateTimeException if the batch has no date: see {@link #hasDate}
+     */
+    default Instant date() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not override date(). A wrapper of a"
+                + " Command or Expiry must forward that method, and a context in a unit test must return a date");
+    }
+
+    /**
+     * Whether this batch has a {@link #date}. A correct leader dates every batch with commands, and {@link DateTimers}
+     * run only in batches with a date. But other timers and {@link StateMachine#sessionEnded} can also run in a batch
+     * without one, such as the first after an election or a restore.
+     */
+    default boolean hasDate() {
+        try {
+            date();
+            return true;
+        } catch (DateTimeException none) {
+            return false;
+        }
+    }
 
     /**
      * Sends an event to a session. Events are numbered, delivered in order, and kept in the replicated state until they

@@ -7,11 +7,13 @@ import io.concordat.runtime.internal.WatchedState.TimerUse;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Timers by key, in the keyed state. Deadlines are {@link Command#clusterNanos() cluster time}. A machine returns
  * {@link #nextDeadline} from {@link StateMachine#nextDeadline} and calls {@link #expire} in {@link
- * StateMachine#expire}. Use it only on the thread that calls the machine.
+ * StateMachine#expire}. Use it only on the thread that calls the machine. For a deadline in the calendar, use {@link
+ * DateTimers}.
  */
 public final class StateTimers {
     private final String name;
@@ -22,16 +24,24 @@ public final class StateTimers {
 
     /** {@code name} must be the same in every version of the machine. A {@link StateMap} may have the same name. */
     public StateTimers(KeyedState state, String name) {
+        this(name, scope(state, name));
+    }
+
+    /** On a scope that belongs to the caller, except for keys that begin with k or t. */
+    StateTimers(String name, KeyedState own) {
+        this.name = name;
+        this.deadlines = own.scoped(Bytes.utf8("k"));
+        this.queue = own.scoped(Bytes.utf8("t"));
+    }
+
+    private static KeyedState scope(KeyedState state, String name) {
         Bytes prefix = Bytes.utf8(name);
         if (prefix.isEmpty() || prefix.length() > 127) {
             throw new IllegalArgumentException("the name of timers has 1 to 127 bytes, not '" + name + "'");
         }
         // Maps begin with the plain length of their name.
         KeyedState own = state.scoped(Bytes.concat(Bytes.wrap(new byte[] {(byte) (128 + prefix.length())}), prefix));
-        this.name = name;
-        WatchedState.withName(own, "timers", name);
-        this.deadlines = own.scoped(Bytes.utf8("k"));
-        this.queue = own.scoped(Bytes.utf8("t"));
+        return WatchedState.withName(own, "timers", name);
     }
 
     /** Sets the timer of {@code key}, in place of one that it has. */
@@ -67,8 +77,13 @@ public final class StateTimers {
      * The action may set and cancel timers. One that it sets in the past runs in the next call.
      */
     public void expire(Expiry due, Consumer<String> action) {
-        queue.scan(KeyRange.all(), (entry, unused) -> {
-            if (nanos(entry) > due.clusterNanos()) {
+        expire(KeyRange.all(), due::clusterNanos, action);
+    }
+
+    /** As above, for the timers in {@code range} of the queue whose deadlines {@code clock} has reached. */
+    void expire(KeyRange range, LongSupplier clock, Consumer<String> action) {
+        queue.scan(range, (entry, unused) -> {
+            if (nanos(entry) > clock.getAsLong()) {
                 return false;
             }
             if (queue.remove(entry)) {

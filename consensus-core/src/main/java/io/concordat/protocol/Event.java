@@ -28,7 +28,10 @@ public sealed interface Event {
         }
     }
 
-    /** Bundles to agree on. An empty list advances cluster time, because a deadline is due. */
+    /**
+     * Bundles to agree on. An empty list advances cluster time, because a deadline is due. Put {@code wallMillis} into
+     * the batch, because state machines get it as the date.
+     */
     record Proposed(long proposalId, long wallMillis, List<Bundle> bundles) implements Event {
         @Override
         public void accept(Visitor visitor) {

@@ -22,6 +22,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -394,6 +395,11 @@ public final class Services implements StateMachine {
         @Override
         public long clusterNanos() {
             return at.clusterNanos();
+        }
+
+        @Override
+        public Instant date() {
+            return at.date();
         }
 
         @Override

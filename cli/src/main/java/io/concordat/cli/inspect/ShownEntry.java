@@ -12,8 +12,10 @@ import io.concordat.services.limiter.RateLimit;
 import io.concordat.services.limiter.state.UsageFormat;
 import io.concordat.services.lock.LockMessages.LockNeed;
 import io.concordat.services.lock.LockMessages.LockOwner;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 
 /**
@@ -80,7 +82,7 @@ record ShownEntry(String map, Bytes key, Bytes value, Layout layout) {
 
     /** Maps and timers begin with a length and a name. Timers set the highest bit of the length. */
     private static ShownEntry ofUser(String scope, Bytes key, Bytes value) {
-        // Request ids and outboxes put the byte 128 and a letter before the length.
+        // Request ids, outboxes and date timers put the byte 128 and a letter before the length.
         boolean ofPart = key.length() > 2 && key.get(0) == (byte) 128;
         int nameAt = ofPart ? 3 : 1;
         int length = key.isEmpty() ? 0 : key.get(nameAt - 1) & 0x7f;
@@ -98,6 +100,7 @@ record ShownEntry(String map, Bytes key, Bytes value, Layout layout) {
                             rest,
                             value,
                             (place, message) -> pair(PartyMessageKey.CODEC.decode(place), ShownBytes.value(message)));
+                case 't' -> ofTimers(scope + name, rest, value, "date", ShownEntry::date);
                 case 'r', 'q', 'n', 'c', 'h' -> new ShownEntry(scope + name + "/internal", rest, value, OPAQUE);
                 default -> new ShownEntry(scope + NO_MAP, key, value, PLAIN);
             };
@@ -105,13 +108,21 @@ record ShownEntry(String map, Bytes key, Bytes value, Layout layout) {
         if (key.get(0) > 0) {
             return new ShownEntry(scope + name, rest, value, PLAIN);
         }
+        return ofTimers(scope + name, rest, value, "deadline", nanos -> nanos);
+    }
+
+    private static String date(long millis) {
+        return Instant.ofEpochMilli(millis).toString();
+    }
+
+    private static ShownEntry ofTimers(String name, Bytes rest, Bytes value, String field, LongFunction<Object> shown) {
         return !rest.isEmpty() && rest.get(0) == 'k'
                 ? new ShownEntry(
-                        scope + name + "/timers",
+                        name + "/timers",
                         ShownBytes.after(rest, 1),
                         value,
-                        (timer, time) -> pair(timer, Map.of("deadline", time.u64(0) ^ Long.MIN_VALUE)))
-                : new ShownEntry(scope + name + "/internal", rest, value, OPAQUE);
+                        (timer, time) -> pair(timer, Map.of(field, shown.apply(time.u64(0) ^ Long.MIN_VALUE))))
+                : new ShownEntry(name + "/internal", rest, value, OPAQUE);
     }
 
     /** Whether this entry only sorts a timer by its deadline. The timer itself has another entry. */

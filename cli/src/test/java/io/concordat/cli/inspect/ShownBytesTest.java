@@ -3,6 +3,7 @@ package io.concordat.cli.inspect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Codec;
+import io.concordat.api.DateTimers;
 import io.concordat.api.StateMap;
 import io.concordat.api.StateTimers;
 import io.concordat.bytes.Bytes;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +91,7 @@ class ShownBytesTest {
         MerkleState state = new MerkleState();
         new StateMap<>(state, "counter", Codec.UTF8).put("k", "value");
         new StateTimers(state, "due").set("k", 5);
+        new DateTimers(state, "due").set("k", Instant.parse("2027-03-01T12:00:00Z"));
         state.put(Bytes.utf8("0123456789abcdef".repeat(4)), Bytes.EMPTY);
         List<String> found = new ArrayList<>();
 
@@ -97,7 +100,12 @@ class ShownBytesTest {
             return found.add(entry.map() + " " + entry.fields().get("value"));
         });
 
-        assertThat(found).contains("counter value", "due/timers {deadline=5}", "(keys) ");
+        assertThat(found)
+                .contains(
+                        "counter value",
+                        "due/timers {deadline=5}",
+                        "due/timers {date=2027-03-01T12:00:00Z}",
+                        "(keys) ");
     }
 
     private static String shown(Bytes bytes) {

@@ -65,4 +65,9 @@ public interface EngineCall {
     void show();
 
     boolean reachesListeners();
+
+    /** Makes a write that is no change for listeners. Unlike {@link #hide}, it hides nothing else of the call. */
+    default void writeUnnoticed(Runnable write) {
+        write.run();
+    }
 }

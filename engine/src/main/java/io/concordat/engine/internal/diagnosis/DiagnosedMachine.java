@@ -81,8 +81,8 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime, MachineW
     }
 
     @Override
-    public long skippedNanos(long index) {
-        return time.skippedNanos(index);
+    public Skipped skipped(long index) {
+        return time.skipped(index);
     }
 
     @Override

@@ -3,9 +3,11 @@ package io.concordat.engine.internal.execution;
 import io.concordat.api.Command;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
+import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.runtime.internal.EngineCall;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +19,7 @@ public final class RehearsedCommand implements Command, EngineCall {
     private final long number;
     private final Bytes bytes;
 
-    private record Place(Bytes session, Bytes clientKey, long index, long clusterNanos) {}
+    private record Place(Bytes session, Bytes clientKey, long index, long clusterNanos, long dateMillis) {}
 
     private RehearsedCommand(ReaderSource epoch, Place place, long number, Bytes bytes) {
         this.epoch = epoch;
@@ -30,7 +32,12 @@ public final class RehearsedCommand implements Command, EngineCall {
     public static List<Command> allOf(Batch batch, ReaderView view, ReaderSource epoch) {
         List<Command> all = new ArrayList<>();
         for (Bundle bundle : batch.bundles()) {
-            Place place = new Place(bundle.session(), bundle.clientKey(), batch.index(), view.clusterNanosOf(batch));
+            Place place = new Place(
+                    bundle.session(),
+                    bundle.clientKey(),
+                    batch.index(),
+                    view.clusterNanosOf(batch),
+                    view.dateMillisOf(batch));
             long number = bundle.firstNumber();
             for (Bytes command : commandsOf(bundle)) {
                 all.add(new RehearsedCommand(epoch, place, number++, command));
@@ -80,6 +87,11 @@ public final class RehearsedCommand implements Command, EngineCall {
     @Override
     public long clusterNanos() {
         return place.clusterNanos;
+    }
+
+    @Override
+    public Instant date() {
+        return BatchDate.of(place.dateMillis);
     }
 
     @Override

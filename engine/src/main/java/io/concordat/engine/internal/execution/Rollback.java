@@ -10,6 +10,8 @@ final class Rollback {
     private final MerkleState state;
     private final @Nullable StoreState store;
     private long marked;
+    private long changesAtMark;
+    private long unnoticed;
 
     /** A moment within the present batch. */
     record Point(FrozenState state, long store) {}
@@ -27,10 +29,27 @@ final class Rollback {
     void mark() {
         state.mark();
         marked = storePosition();
+        changesAtMark = changes();
+        unnoticed = 0;
     }
 
     boolean changedSinceMark() {
         return state.changedSinceMark() || storePosition() != marked;
+    }
+
+    /** As {@link #changedSinceMark}, apart from the writes in {@link #writeUnnoticed}. */
+    boolean changedNoticeably() {
+        return changedSinceMark() && changes() - changesAtMark != unnoticed;
+    }
+
+    void writeUnnoticed(Runnable write) {
+        long before = changes();
+        write.run();
+        unnoticed += changes() - before;
+    }
+
+    private long changes() {
+        return state.changes() + storePosition();
     }
 
     void undo() {

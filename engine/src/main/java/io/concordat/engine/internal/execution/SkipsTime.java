@@ -1,10 +1,20 @@
 package io.concordat.engine.internal.execution;
 
 /**
- * A state machine in a test whose cluster time is ahead of the agreed one. The protocol and the sessions keep the
- * agreed time, so skipping an hour starts no election and ends no session.
+ * A state machine in a test whose cluster time and date differ from the agreed ones. The protocol and the sessions keep
+ * the agreed time, so skipping an hour starts no election and ends no session.
  */
 public interface SkipsTime {
-    /** How far it is ahead in the batch {@code index}. It never decreases, and is the same on all members for ever. */
-    long skippedNanos(long index);
+    /** What is skipped in the batch {@code index}. It is the same on all members for ever. */
+    Skipped skipped(long index);
+
+    /**
+     * How far the machine's clocks are ahead.
+     *
+     * @param clusterNanos never decreases
+     * @param dateMillis may be negative
+     */
+    record Skipped(long clusterNanos, long dateMillis) {
+        public static final Skipped NOTHING = new Skipped(0, 0);
+    }
 }

@@ -10,17 +10,18 @@ import java.util.TreeMap;
  */
 public final class SkippedTime implements SkipsTime {
     /** The sum of all skips, by the first batch that has it. */
-    private final TreeMap<Long, Long> totals = new TreeMap<>(Map.of(0L, 0L));
+    private final TreeMap<Long, Skipped> totals = new TreeMap<>(Map.of(0L, Skipped.NOTHING));
 
     private long newestIndex;
 
     @Override
-    public synchronized long skippedNanos(long index) {
+    public synchronized Skipped skipped(long index) {
         newestIndex = Math.max(newestIndex, index);
         return totals.floorEntry(index).getValue();
     }
 
-    public synchronized void skip(long nanos) {
-        totals.put(newestIndex + 1, totals.lastEntry().getValue() + nanos);
+    /** Skips further {@code nanos} of cluster time, and sets the date {@code dateMillis} ahead of the real one. */
+    public synchronized void skip(long nanos, long dateMillis) {
+        totals.put(newestIndex + 1, new Skipped(totals.lastEntry().getValue().clusterNanos() + nanos, dateMillis));
     }
 }

@@ -7,6 +7,7 @@ import io.concordat.api.Codec;
 import io.concordat.api.StateMachine;
 import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
 import io.concordat.engine.internal.diagnosis.WriteTranscript;
+import io.concordat.engine.internal.execution.SkipsTime.Skipped;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ public final class TranscriptFile {
     public static Supplier<StateMachine> recording(Path home, Supplier<StateMachine> machines) {
         Path file = home.resolve(NAME);
         WriteTranscript transcript = new WriteTranscript(!Files.exists(file), line -> append(file, line));
-        return () -> new DiagnosedMachine(machines.get(), 0, transcript, failure -> {}, index -> 0);
+        return () -> new DiagnosedMachine(machines.get(), 0, transcript, failure -> {}, index -> Skipped.NOTHING);
     }
 
     private static boolean append(Path file, String line) {

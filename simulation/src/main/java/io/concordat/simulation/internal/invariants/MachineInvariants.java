@@ -7,6 +7,7 @@ import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
 import io.concordat.engine.internal.diagnosis.EarlierCommands;
 import io.concordat.engine.internal.diagnosis.FailedCall;
 import io.concordat.engine.internal.diagnosis.WriteComparison;
+import io.concordat.engine.internal.execution.SkipsTime.Skipped;
 import io.concordat.runtime.internal.ReadableState.Decoder;
 import io.concordat.simulation.SimulationResult.Violation;
 import io.concordat.simulation.Workload;
@@ -47,7 +48,7 @@ public final class MachineInvariants {
         if (continues) {
             writes.skipFirstOpen(node);
         }
-        return new DiagnosedMachine(machine, node, writes, this::failed, index -> 0);
+        return new DiagnosedMachine(machine, node, writes, this::failed, index -> Skipped.NOTHING);
     }
 
     public void failIfQueryThrows(boolean fails) {
