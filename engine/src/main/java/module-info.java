@@ -8,6 +8,8 @@ module io.concordat.engine {
 
     exports io.concordat.engine;
     exports io.concordat.engine.disk;
+    exports io.concordat.engine.internal.clocks to
+            io.concordat.node;
     exports io.concordat.engine.internal.diagnosis to
             io.concordat.node,
             io.concordat.simulation;

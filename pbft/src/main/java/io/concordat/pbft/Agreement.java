@@ -155,7 +155,7 @@ final class Agreement {
 
     /** Proposes an empty slot, because a replica waits for the next checkpoint. */
     void proposeEmpty() {
-        propose(List.of(), 0);
+        propose(List.of(), core.dates.present());
     }
 
     private long propose(List<Bundle> bundles, long wallMillis) {
@@ -205,8 +205,13 @@ final class Agreement {
         Slot slot = core.slots.at(statement.index());
         Statement accepted = slot.proposalOf(statement.view());
         if (accepted == null) {
-            PrePrepare before = early.putIfAbsent(statement.index(), message);
-            if (before != null && before.statement().contradicts(statement)) {
+            PrePrepare before = early.get(statement.index());
+            if (before == null) {
+                // A decided batch needs no further judge. One that is dropped is fetched if the others decide it.
+                if (slot.decided() != null || !core.drops(sender, core.dates.validate(sender, message.batch()))) {
+                    early.put(statement.index(), message);
+                }
+            } else if (before.statement().contradicts(statement)) {
                 core.evidence(before.statement(), statement);
             }
             offered = Math.max(offered, statement.index());

@@ -3,6 +3,7 @@ package io.concordat.pbft;
 import io.concordat.batch.Batch;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Hash;
+import io.concordat.change.internal.DateTolerance;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
 import io.concordat.pbft.Certificates.Phase;
@@ -40,6 +41,7 @@ final class PbftCore {
 
     final CurrentView view;
     final TimeBounds time;
+    final DateBounds dates;
     final SlotWindow slots;
     final PeerCharges charges;
     final DiskReserve reserve;
@@ -67,6 +69,7 @@ final class PbftCore {
                 new StepOutput(quorums.members().stream().filter(m -> m != self).toList(), start.nextIoSeq());
         this.view = new CurrentView(quorums, self, start.hardState().term(), PbftRecords.viewHadBegun(start));
         this.time = new TimeBounds(start.lastProposedNanos(), quorums.quorum(), config.idleBeatNanos());
+        this.dates = new DateBounds(DateTolerance.millis(start.settings()));
         this.startedWithDecisions = start.tail().index() > 1;
         this.slots = new SlotWindow(config.window(), config.firstIndex());
         this.charges = new PeerCharges(self, slots, limits);

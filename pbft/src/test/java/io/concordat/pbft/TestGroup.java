@@ -197,7 +197,7 @@ final class TestGroup {
         Bundle bundle = TestMember.request(number);
         for (TestMember member : all) {
             if (member.protocol.status().role().leads()) {
-                member.step(new Event.Proposed(++proposals, 0, List.of(bundle)));
+                member.step(new Event.Proposed(++proposals, member.wallMillis, List.of(bundle)));
             } else {
                 member.step(new Event.BundlePending(bundle));
             }

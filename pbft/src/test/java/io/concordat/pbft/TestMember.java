@@ -59,6 +59,9 @@ final class TestMember {
     /** Whether what is to be fetched comes by itself. */
     boolean autoFetch = true;
 
+    /** Its wall clock, which stands still. */
+    long wallMillis;
+
     Settings settings = Settings.NONE;
     Limits limits = Limits.DEFAULTS;
     /** Its state machine reports no progress. */
@@ -180,6 +183,7 @@ final class TestMember {
             return;
         }
         Effects effects = new Effects();
+        protocol.wallClock(wallMillis);
         protocol.step(group.now, event, effects);
         List.copyOf(effects.list()).forEach(this::run);
         if (event instanceof Event.Tick && !forwards.isEmpty() && protocol.proposable()) {
@@ -196,7 +200,7 @@ final class TestMember {
             batch.add(oldest);
             bytes += oldest.encoded().length();
         }
-        step(new Event.Proposed(0, 0, batch));
+        step(new Event.Proposed(0, wallMillis, batch));
     }
 
     private void run(Effect effect) {

@@ -19,7 +19,7 @@ final class PackageOrder {
             "change approval survey feed core session reads routing link",
             "engine",
             "host approval restore group replica apply intake idle peers context leading diagnosis epoch snapshot"
-                    + " log readers execution usage store state",
+                    + " log readers execution usage clocks store state",
             "node",
             "restore local founding forming http member meters directory code process",
             "net",

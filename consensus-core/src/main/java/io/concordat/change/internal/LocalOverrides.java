@@ -16,6 +16,7 @@ public final class LocalOverrides {
             "raft.election-timeout",
             "raft.heartbeat-interval",
             "pbft.request-timeout",
+            DateTolerance.KEY,
             "snapshot.transfer-rate",
             "snapshot.write-rate");
 

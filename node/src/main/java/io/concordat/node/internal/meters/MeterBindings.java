@@ -2,9 +2,11 @@ package io.concordat.node.internal.meters;
 
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
+import io.concordat.engine.internal.clocks.PeerClocks;
 import io.concordat.engine.internal.usage.NodeUsage;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +28,13 @@ public final class MeterBindings {
     private long refreshes;
 
     public MeterBindings(HostSetup setup, ReplicaHost host, NodeUsage usage, List<NodeGauge> gauges) {
-        this.gauges = gauges;
+        this.gauges = new ArrayList<>(gauges);
+        if (setup.facts() instanceof PeerClocks.Facts node) {
+            this.gauges.add(new NodeGauge(
+                    "clock.offset.seconds",
+                    "how far a recent leader's clock is ahead of this node's, for the one that is furthest off",
+                    () -> node.clocks().largestOffsetMillis() / 1e3));
+        }
         this.setup = setup;
         this.host = host;
         this.usage = usage;

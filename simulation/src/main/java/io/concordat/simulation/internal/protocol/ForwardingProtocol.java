@@ -9,6 +9,7 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.runtime.internal.ChargesPeers;
+import io.concordat.runtime.internal.ChecksDates;
 import io.concordat.runtime.internal.PeerAccount;
 import io.concordat.runtime.internal.ResizableCache;
 import io.concordat.runtime.internal.SignsCheckpoints;
@@ -16,6 +17,7 @@ import io.concordat.runtime.internal.TrimsLog;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards every method that the engine calls. A decorator that implemented {@link Protocol} directly would silently
@@ -25,6 +27,7 @@ public abstract class ForwardingProtocol
         implements Protocol,
                 SignsCheckpoints,
                 ChargesPeers,
+                ChecksDates,
                 OverlapsProposals,
                 RequestWatcher,
                 ResizableCache,
@@ -157,6 +160,18 @@ public abstract class ForwardingProtocol
         if (delegate() instanceof RequestWatcher watcher) {
             watcher.fullBatch(most);
         }
+    }
+
+    @Override
+    public void wallClock(long millis) {
+        if (delegate() instanceof ChecksDates checking) {
+            checking.wallClock(millis);
+        }
+    }
+
+    @Override
+    public @Nullable Misdated misdated() {
+        return delegate() instanceof ChecksDates checking ? checking.misdated() : null;
     }
 
     @Override

@@ -1,0 +1,58 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.batch.Batch;
+import io.concordat.batch.internal.BatchDate;
+import io.concordat.change.internal.DateTolerance;
+import io.concordat.engine.internal.clocks.PeerClocks;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.protocol.Effect;
+import io.concordat.protocol.Protocol;
+import io.concordat.runtime.internal.ChecksDates;
+import java.util.List;
+
+/** Shows a protocol the wall clock, and tells the node's {@link PeerClocks} the dates that it decides or refuses. */
+final class DateWatch {
+    private final ReplicaContext context;
+    private final Protocol protocol;
+    private final PeerClocks clocks;
+    private final long toleranceMillis;
+
+    DateWatch(ReplicaContext context, Protocol protocol, PeerClocks clocks) {
+        this.context = context;
+        this.protocol = protocol;
+        this.clocks = clocks;
+        this.toleranceMillis =
+                context.everyMember() ? DateTolerance.millis(context.setup().settings()) : DateTolerance.OFF;
+    }
+
+    void beforeStep() {
+        if (protocol instanceof ChecksDates checking) {
+            checking.wallClock(context.clock().wallMillis());
+        }
+    }
+
+    /** {@code leader} is 0 if none is known. */
+    void afterStep(List<Effect> effects, int leader) {
+        ChecksDates.Misdated refused = protocol instanceof ChecksDates checking ? checking.misdated() : null;
+        if (refused != null) {
+            clocks.refused(refused.primary(), refused.wallMillis(), toleranceMillis);
+        }
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.Apply apply && !apply.entries().isEmpty()) {
+                decided(apply.entries().get(apply.entries().size() - 1).batch(), leader);
+            }
+        }
+    }
+
+    /** A learner gets its entries late, and so does a voter that catches up. */
+    private void decided(Batch batch, int leader) {
+        boolean own = leader == context.self();
+        if (leader != 0
+                && context.votes()
+                && (!own || toleranceMillis != DateTolerance.OFF)
+                && batch.wallMillis() != BatchDate.NONE
+                && batch.index() >= protocol.catchUpIndex()) {
+            clocks.decided(own ? 0 : leader, batch.wallMillis(), toleranceMillis);
+        }
+    }
+}

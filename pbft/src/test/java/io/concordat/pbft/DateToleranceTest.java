@@ -1,0 +1,137 @@
+package io.concordat.pbft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.batch.Batch;
+import io.concordat.change.internal.DateTolerance;
+import io.concordat.change.internal.LocalOverrides;
+import io.concordat.config.Settings;
+import io.concordat.pbft.Certificates.Phase;
+import io.concordat.pbft.TestGroup.Flight;
+import io.concordat.protocol.Event;
+import io.concordat.runtime.internal.ChecksDates.Misdated;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Backups keep a primary to a tolerance of five seconds. Node 1 is the first primary. */
+class DateToleranceTest {
+    private static final long NOON = 1_800_000_000_000L;
+    private static final long HOUR = 3_600_000;
+
+    private final TestGroup group = new TestGroup(4);
+
+    @BeforeEach
+    void setTheTolerance() {
+        group.settle();
+        group.all.forEach(member -> member.wallMillis = NOON);
+        restartWith(Map.of(DateTolerance.KEY, "5s"));
+    }
+
+    private void restartWith(Map<String, String> settings) {
+        for (TestMember member : group.all) {
+            member.settings = Settings.of(settings);
+            member.start();
+        }
+        group.settle();
+    }
+
+    private Stream<Long> datesOfCommandsAt(int node) {
+        return group.member(node).applied.stream()
+                .filter(batch -> !batch.bundles().isEmpty())
+                .map(Batch::wallMillis);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {NOON - 5_001, NOON + 5_001, 0, Long.MIN_VALUE, Long.MIN_VALUE + NOON, Long.MAX_VALUE})
+    void aMisdatedProposalGetsNoVoteAndCostsItsPrimaryTheView(long date) {
+        group.member(1).wallMillis = date;
+        group.request(1);
+        group.settle();
+        assertThat(group.sent).noneMatch(flight -> flight.matches(Phase.PREPARE));
+
+        group.pass(4_000);
+
+        assertThat(group.member(3).view()).isEqualTo(1);
+        assertThat(datesOfCommandsAt(3)).containsExactly(NOON);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {NOON - 5_000, NOON + 5_000})
+    void aDateAtTheToleranceIsDecided(long date) {
+        group.member(1).wallMillis = date;
+        group.requests(1);
+
+        assertThat(datesOfCommandsAt(3)).containsExactly(date);
+    }
+
+    @Test
+    void anEmptyProposalNeedsADateTooAndItsRefusalIsReportedForOneStep() {
+        group.lose(flight -> true);
+        group.member(1).step(new Event.Proposed(1, 0, List.of()));
+        group.settle();
+        Flight proposal = group.sent.stream()
+                .filter(flight -> flight.matches(Phase.PRE_PREPARE) && flight.to() == 2)
+                .findFirst()
+                .orElseThrow();
+
+        group.deliver(proposal);
+        assertThat(group.member(2).protocol.misdated()).isEqualTo(new Misdated(1, 0));
+        group.member(2).step(new Event.Tick());
+        assertThat(group.member(2).protocol.misdated()).isNull();
+    }
+
+    @Test
+    void aProposalThatIsHeldBackUntilItsDateIsOldGetsNoVote() {
+        group.lose(flight -> flight.matches(Phase.PRE_PREPARE));
+        group.requests(1);
+        group.all.forEach(member -> member.wallMillis += HOUR);
+        group.loseNothing();
+
+        group.pass(4_000);
+
+        assertThat(datesOfCommandsAt(3)).containsExactly(NOON + HOUR);
+    }
+
+    @Test
+    void aPreparedBatchKeepsItsDateThroughAnOutageEvenAtABackupThatMustFetchIt() {
+        group.lose(flight -> flight.matches(Phase.COMMIT) || flight.to() == 4);
+        group.requests(1);
+        group.member(1).crash();
+        group.all.forEach(member -> member.wallMillis += HOUR);
+        group.lose(flight -> flight.matches(Phase.COMMIT) && flight.message().term() == 0);
+
+        group.pass(6_000);
+
+        assertThat(datesOfCommandsAt(4)).containsExactly(NOON);
+    }
+
+    @Test
+    void aBackupWithAWrongClockFollowsWithoutVoting() {
+        group.member(4).wallMillis += HOUR;
+
+        group.requests(3);
+
+        assertThat(group.sent).noneMatch(flight -> flight.from() == 4 && flight.matches(Phase.PREPARE));
+        assertThat(datesOfCommandsAt(4)).containsExactly(NOON, NOON, NOON);
+    }
+
+    @Test
+    void twoWrongClocksStopTheGroupUntilTheMembersOverrideTheTolerance() {
+        group.member(3).wallMillis += HOUR;
+        group.member(4).wallMillis += HOUR;
+        group.request(1);
+        group.pass(10_000);
+        assertThat(datesOfCommandsAt(1)).isEmpty();
+
+        restartWith(Map.of(DateTolerance.KEY, "5s", LocalOverrides.PREFIX + DateTolerance.KEY, "2h"));
+        group.request(1);
+        group.pass(10_000);
+
+        assertThat(datesOfCommandsAt(1)).hasSize(1);
+    }
+}
