@@ -13,17 +13,18 @@ KINDS="equivocating-proposal double-vote equivocating-view-change silent selecti
   forged-signature foreign-key replay wrong-digest wrong-checkpoint false-transfer garbage malformed-lengths flood
   far-future censor colluding-client false-replies state-loss mutation
   false-hello false-clock hidden-certificate old-bundles false-events useless-proofs stale-answers forged-handover
-  false-complaints replayed-complaints forged-complaints $AGAINST_SERVICE"
+  false-complaints replayed-complaints forged-complaints false-date $AGAINST_SERVICE"
 EVIDENCE=" equivocating-proposal double-vote equivocating-view-change wrong-checkpoint "
 OVERCOME=" silent selectively-silent slow-primary censor false-replies state-loss false-hello hidden-certificate old-bundles false-events stale-answers "
 OVERCOME+="false-complaints replayed-complaints $AGAINST_SERVICE "
 
 # cell KIND NODES: half of the seeds under all faults, half without any
 cell() {
-  local half=$(( (SEEDS + 1) / 2 ))
-  "$CONCORDAT" sim --protocol pbft --nodes "$2" --byzantine "$1" --seeds "1..$half" --sim-time 10s --faults all -o json \
+  local half=$(( (SEEDS + 1) / 2 )) settings=()
+  [ "$1" != false-date ] || settings=(--set pbft.date-tolerance=5s)
+  "$CONCORDAT" sim --protocol pbft --nodes "$2" --byzantine "$1" --seeds "1..$half" --sim-time 10s --faults all "${settings[@]}" -o json \
     && "$CONCORDAT" sim --protocol pbft --nodes "$2" --byzantine "$1" --seeds "$((half + 1))..$SEEDS" --sim-time 10s \
-      --faults none -o json
+      --faults none "${settings[@]}" -o json
 }
 sum() { json_all_counts "$2" | awk -v k="$1" '$1 == k { n += $2 } END { print n + 0 }'; }
 # every number of the "byzantine" objects in FILE: one "key value" a line

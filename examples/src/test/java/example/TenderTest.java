@@ -11,14 +11,26 @@ import example.Tender.Open;
 import io.concordat.Concordat;
 import io.concordat.api.StateMachine;
 import io.concordat.api.TypedChanges;
+import io.concordat.config.Settings;
 import io.concordat.node.TestCluster;
+import io.concordat.pbft.PbftFactory;
+import io.concordat.protocol.ProtocolFactory;
+import io.concordat.raft.RaftFactory;
+import io.concordat.simulation.Simulation;
+import io.concordat.simulation.SimulationReport;
+import io.concordat.simulation.Workload;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +98,87 @@ class TenderTest {
 
             assertThat(opened.at()).isBetween(CLOSE, cluster.date());
         }
+    }
+
+    /** No bid is accepted at or after the closing date of its lot. */
+    private static final class Rules implements Workload.Check<Tender.Request, Object> {
+        private final Map<String, Instant> closings = new HashMap<>();
+        private final Set<Class<?>> repliesToBids;
+        private Instant date;
+
+        Rules(Set<Class<?>> repliesToBids) {
+            this.repliesToBids = repliesToBids;
+        }
+
+        @Override
+        public void atDate(Instant next) {
+            date = next;
+        }
+
+        @Override
+        public void reply(Tender.Request command, Object reply) {
+            if (command instanceof Open open && reply instanceof Accepted) {
+                closings.put(open.lot(), open.closesAt());
+            } else if (command instanceof Bid bid) {
+                repliesToBids.add(reply.getClass());
+                if (reply instanceof Accepted accepted) {
+                    assertThat(accepted.at()).isEqualTo(date).isBefore(closings.get(bid.lot()));
+                }
+            }
+        }
+    }
+
+    private static Workload bidding(Supplier<StateMachine> machine, Set<Class<?>> repliesToBids) {
+        return Workload.typed(
+                machine,
+                Tender.CODEC,
+                random -> random.below(4) == 0
+                        ? new Open("lot" + random.below(20), CLOSE.plusMillis(random.below(4_000)))
+                        : new Bid("lot" + random.below(20), random.below(1_000)),
+                random -> new Notices("a"),
+                () -> new Rules(repliesToBids));
+    }
+
+    private static Simulation simulation(ProtocolFactory protocol) {
+        return Simulation.of(protocol)
+                .callers("member-a", "member-b")
+                .firstDate(CLOSE.minusSeconds(1))
+                .time(Duration.ofSeconds(5))
+                .seeds(1, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"powercut-all", "clock-jump,crash"})
+    void aSimulationTellsTheDateFromClusterTime(String faults) {
+        Simulation raft = simulation(new RaftFactory()).faults(faults);
+        Set<Class<?>> replies = new HashSet<>();
+
+        raft.workload(bidding(Tender::new, replies)).run().orThrow();
+
+        assertThat(replies).contains(Accepted.class, Late.class);
+        Simulation wrong = raft.workload(bidding(TenderInClusterTime::new, replies));
+        assertThat(LongStream.rangeClosed(1, 20)
+                        .mapToObj(seed -> wrong.run(seed).violations())
+                        .filter(violations -> !violations.isEmpty())
+                        .findFirst())
+                .hasValueSatisfying(found -> assertThat(found.get(0).toString()).contains("Bid", "before"));
+    }
+
+    @Test
+    void withAToleranceAPrimaryThatMisdatesStampsNoBid() {
+        Set<Class<?>> replies = new HashSet<>();
+        Simulation pbft = simulation(new PbftFactory())
+                .nodes(4)
+                .byzantine(1, "false-date")
+                .faults("none")
+                .settings(Settings.of(Map.of("pbft.date-tolerance", "1s")))
+                .workload(bidding(Tender::new, replies));
+
+        SimulationReport report = pbft.run();
+
+        report.orThrow();
+        assertThat(report.byzantine().byBehaviour().get("false-date").refused()).isPositive();
+        assertThat(replies).contains(Accepted.class, Late.class);
     }
 
     @ParameterizedTest

@@ -22,9 +22,13 @@ class ByzantineSeedsTest {
     @ParameterizedTest
     @EnumSource(ByzantineKind.class)
     void oneByzantineReplicaOfFourIsToleratedAndDetected(ByzantineKind kind) {
-        // Without faults, only rotation gives that behaviour a view change to delay.
         Map<String, String> settings =
-                kind == ByzantineKind.LATE_VIEWS ? Map.of("pbft.rotation-interval", "1s") : Map.of();
+                switch (kind) {
+                    // Without faults, only rotation gives that behaviour a view change to delay.
+                    case LATE_VIEWS -> Map.of("pbft.rotation-interval", "1s");
+                    case FALSE_DATE -> Map.of("pbft.date-tolerance", "5s");
+                    default -> Map.of();
+                };
         Simulation simulation =
                 with(1, List.of(ByzantineHosts.behaviour(kind))).faults("none").settings(Settings.of(settings));
         boolean shown = false;

@@ -91,7 +91,7 @@ public final class NodeCommand extends ResultCommand {
             paramLabel = "KIND",
             description = "Behave as a Byzantine member, to test the other members (pbft only; needs --unsafe)."
                     + " See docs/understand/simulator.md for the kinds, which have names and numbers"
-                    + " (B1..B46).")
+                    + " (B1..B47).")
     private @Nullable String byzantine;
 
     @Option(names = "--unsafe", description = "Confirm that this node is meant to be Byzantine.")

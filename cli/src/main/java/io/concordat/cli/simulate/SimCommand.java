@@ -183,7 +183,7 @@ public final class SimCommand extends ResultCommand {
             names = "--byzantine",
             paramLabel = "all|LIST",
             description = {
-                "The behaviours of Byzantine replicas (pbft only), by name or as B1..B46. Each replica gets one;",
+                "The behaviours of Byzantine replicas (pbft only), by name or as B1..B47. Each replica gets one;",
                 "A+B gives one replica both behaviours.",
                 "See docs/understand/simulator.md."
             })

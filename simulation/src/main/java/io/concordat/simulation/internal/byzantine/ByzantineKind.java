@@ -95,7 +95,9 @@ public enum ByzantineKind {
     FORWARD_FLOOD("B43", Reaction.OVERCOME, ForwardFlood::new),
     HOARDING("B44", Reaction.OVERCOME, Hoarding::new),
     STARVED_SUCCESSOR("B45", Reaction.OVERCOME, StarvedSuccessor::new),
-    STUFFED_BATCHES("B46", Reaction.OVERCOME, StuffedBatches::new);
+    STUFFED_BATCHES("B46", Reaction.OVERCOME, StuffedBatches::new),
+    /** Backups refuse it only with {@code pbft.date-tolerance}. */
+    FALSE_DATE("B47", Reaction.REFUSED, FalseDate::new);
 
     /** How correct members react to a behaviour. */
     public enum Reaction {

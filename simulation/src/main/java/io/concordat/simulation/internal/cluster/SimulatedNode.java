@@ -93,12 +93,13 @@ public final class SimulatedNode {
         this.world = world;
         this.clock = new NodeClock(world.time, world.random.nextLong() >>> 4);
         clock.late(world.plan.lateNanos);
+        clock.setWall(world.dateMillis());
         this.files = new NodeFiles(number, world.plan.signatures, history);
         this.byzantine = world.byzantine.contains(number);
         Costs costs = world.plan.costs;
         this.cpu = costs == null || byzantine ? null : new MachineCpu(world.time, world.plan.cores, costs);
         for (int group = 0; group < world.possibleGroups(); group++) {
-            monitors.add(new ReplicaMonitor(number, group, world));
+            monitors.add(new ReplicaMonitor(number, group, world, clock));
         }
         this.monitor = monitors.get(SimulatedWorld.GROUP);
         this.disk = new SimulatedDisk(

@@ -1,6 +1,7 @@
 package io.concordat.simulation.internal.faults;
 
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.DateTolerance;
 import io.concordat.client.Administration;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.FaultKind;
@@ -216,6 +217,10 @@ public final class FaultInjector {
             case CLOCK_JUMP -> {
                 long day = 24 * 3_600_000;
                 node.clock.jumpWall(random.between(-day, day));
+                if (DateTolerance.isSet(cluster.first().settings())) {
+                    // Such a member does not vote, so lasting jumps would soon leave nothing else to test.
+                    context.later(500, 4_000, () -> node.clock.setWall(cluster.dateMillis()));
+                }
             }
             case CLOCK_DRIFT -> {
                 long most = random.chance(0.8) ? 1_000 : SeededSettings.MAX_DRIFT_PPM;
@@ -358,6 +363,7 @@ public final class FaultInjector {
         for (SimulatedNode node : cluster.nodes) {
             node.cpu().ifPresent(MachineCpu::heal);
             node.clock.drift(0);
+            node.clock.setWall(cluster.dateMillis());
             node.clock.late(cluster.plan.lateNanos);
             node.incarnation().disarm();
             if (node.stopping()) {

@@ -18,6 +18,7 @@ public final class Invariants {
     public final Checks checks;
     public final ExecutionInvariants execution;
     public final ClientInvariants clients;
+    public final DateInvariants dates;
     public final FeedInvariants feed;
     public final PositionInvariants positions;
     public final LearnerInvariants learners = new LearnerInvariants();
@@ -37,6 +38,7 @@ public final class Invariants {
         execution = new ExecutionInvariants(checks, now, model);
         clients = new ClientInvariants(checks, model);
         machine = new MachineInvariants(checks, model, clients.history);
+        dates = new DateInvariants(checks);
         feed = new FeedInvariants(checks);
         positions = new PositionInvariants(checks);
         locks = new LockHolders(checks);

@@ -4,8 +4,10 @@ import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.Invariants;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the calls of one replica's state machine have told the invariants so far. The engine may undo a call after it
@@ -46,10 +48,10 @@ final class CallReports {
     }
 
     /** The present call has run a timer of the machine. */
-    void expired(long clusterNanos) {
+    void expired(long clusterNanos, @Nullable Instant date) {
         timers = clusterNanos == timerNanos ? timers + 1 : 1;
         timerNanos = clusterNanos;
-        invariants.clients.expired(timerNanos, timers);
+        invariants.clients.expired(timerNanos, date, timers);
     }
 
     /** {@code report} runs unless the present call is undone. */

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.plan;
 
+import io.concordat.change.internal.DateTolerance;
 import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.change.internal.Rotation;
 import io.concordat.change.internal.UnexecutedCommands;
@@ -35,6 +36,7 @@ public final class SeededSettings {
     private static final long PRIORITIES_SEED = 0x7072696FL;
     private static final long ROTATION_SEED = 0x7475726EL;
     private static final long BOUND_SEED = 0x626F756EL;
+    private static final long DATE_SEED = 0x64617465L;
 
     /** A change must fit into a bundle. */
     private static final int CHANGE_BYTES = 4 << 10;
@@ -115,6 +117,15 @@ public final class SeededSettings {
         TreeMap<String, String> values = new TreeMap<>(drawn.values());
         if (plan.varied && new SeededRandom(seed ^ BOUND_SEED).chance(0.3)) {
             values.putIfAbsent(UnexecutedCommands.KEY, Integer.toString(limits.bundleCommands()));
+        }
+        return Settings.of(values);
+    }
+
+    /** {@code drawn}, in half of the seeds with Byzantine members with the recommended tolerance for dates. */
+    public static Settings withDateTolerance(Settings drawn, SimulationPlan plan, long seed) {
+        TreeMap<String, String> values = new TreeMap<>(drawn.values());
+        if (plan.varied && plan.byzantineNodes > 0 && new SeededRandom(seed ^ DATE_SEED).chance(0.5)) {
+            values.putIfAbsent(DateTolerance.KEY, DateTolerance.RECOMMENDED);
         }
         return Settings.of(values);
     }

@@ -163,8 +163,9 @@ public final class SimulatedRuntime implements HostRuntime {
 
     /** The two clocks of a machine: a monotonic one that may drift, and a wall clock that can be set. */
     public static final class NodeClock implements Clock {
+        public static final long FIRST_DATE_MILLIS = 1_760_000_000_000L;
+
         private static final long MILLION = 1_000_000;
-        private static final long EPOCH_MILLIS = 1_760_000_000_000L;
 
         private final VirtualTime time;
         private long driftPpm;
@@ -188,7 +189,7 @@ public final class SimulatedRuntime implements HostRuntime {
 
         @Override
         public long wallMillis() {
-            return EPOCH_MILLIS + time.now() / MILLION + wallOffsetMillis;
+            return FIRST_DATE_MILLIS + time.now() / MILLION + wallOffsetMillis;
         }
 
         /** From now on the monotonic clock runs {@code ppm} parts per million fast. */
@@ -206,6 +207,10 @@ public final class SimulatedRuntime implements HostRuntime {
         /** Sets the wall clock. The monotonic clock does not change. */
         public void jumpWall(long millis) {
             wallOffsetMillis += millis;
+        }
+
+        public void setWall(long millis) {
+            jumpWall(millis - wallMillis());
         }
 
         /** Virtual nanoseconds until this clock has advanced by {@code localNanos}, never fewer. */

@@ -422,10 +422,10 @@ class InvariantsTest {
 
     @Test
     void aReplyThatAReplayDoesNotGive() {
-        clients.replied(FIRST, "", Bytes.utf8("x"), Bytes.utf8("x"));
+        clients.replied(FIRST, null, "", Bytes.utf8("x"), Bytes.utf8("x"));
         clients.read(5, Bytes.utf8("q"), Bytes.utf8("q"));
         kept();
-        clients.replied(new CommandPosition(6, 0), "", Bytes.utf8("x"), Bytes.utf8("y"));
+        clients.replied(new CommandPosition(6, 0), null, "", Bytes.utf8("x"), Bytes.utf8("y"));
         broken("reply-equals-replay");
     }
 
