@@ -51,7 +51,7 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
 
     @Override
     public @Nullable Bytes get(Bytes key) {
-        Bytes value = state.get(key);
+        Bytes value = used().get(key);
         if (value != null) {
             maps.read();
         }
@@ -60,12 +60,17 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
 
     @Override
     public void scan(Bytes prefix, Bytes from, Visitor visitor) {
-        state.scan(prefix, from, watched(visitor));
+        used().scan(prefix, from, watched(visitor));
     }
 
     @Override
     public void scan(KeyRange range, Visitor visitor) {
-        state.scan(range, watched(visitor));
+        used().scan(range, watched(visitor));
+    }
+
+    private KeyedState used() {
+        calls.usesState();
+        return state;
     }
 
     private Visitor watched(Visitor visitor) {
@@ -80,11 +85,12 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
 
     @Override
     public long count(KeyRange range) {
-        return state.count(range);
+        return used().count(range);
     }
 
     @Override
     public void put(Bytes key, Bytes value) {
+        calls.usesState();
         if (takesWrite.getAsBoolean()) {
             state.put(key, value);
         }
@@ -92,6 +98,7 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
 
     @Override
     public boolean remove(Bytes key) {
+        calls.usesState();
         if (!takesWrite.getAsBoolean()) {
             return false;
         }
@@ -101,7 +108,7 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
     @Override
     public View freeze() {
         maps.read();
-        return state.freeze();
+        return used().freeze();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
@@ -211,6 +212,36 @@ class ReaderQueriesTest {
         answersAfter("k");
 
         assertThatThrownBy(() -> group.run("k=1")).hasStackTraceContaining("share a map");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCommandGetsNoResultByCatchingTheErrorOfASharedMap(boolean throwsItsOwn) {
+        during("open", state -> {
+            group.inExecuting = () -> {
+                if (catchThrowable(() -> state.get(KEY)) != null && throwsItsOwn) {
+                    throw new IllegalStateException("the lookup has failed");
+                }
+            };
+        });
+        answersAfter("k");
+
+        assertThatThrownBy(() -> group.run("k=1")).hasStackTraceContaining("share a map");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theExecutingInstanceAnswersIfAReaderUsesItsMap(boolean onDisk) {
+        group = new ReadingGroup(onDisk);
+        group.run("k=old");
+        List<Throwable> thrown = new ArrayList<>();
+        during("k", own -> thrown.add(catchThrowable(() -> group.live.get(KEY))));
+        group.ask(1, "k");
+        group.run("k=new");
+        group.runReaders();
+
+        assertThat(thrown).singleElement().asString().contains("share a map");
+        assertThat(group.answers()).containsExactly("new");
     }
 
     @Test

@@ -44,6 +44,7 @@ import io.concordat.engine.internal.intake.QueryCaller;
 import io.concordat.engine.internal.intake.RequestDeadlines;
 import io.concordat.engine.internal.intake.Routes;
 import io.concordat.engine.internal.peers.PeerTraffic;
+import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.StartRefused;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.internal.MachineOnDisk;
@@ -81,6 +82,9 @@ final class ReadingGroup {
     /** Runs at the beginning of the calls of the executing instance. */
     Runnable inExecuting = () -> {};
 
+    /** The state of the executing instance. */
+    KeyedState live = new MerkleState();
+
     Consumer<PendingReads.Read> admitted = read -> {};
     Duration timeout = TIMEOUT;
     long clusterNanos;
@@ -113,6 +117,7 @@ final class ReadingGroup {
                 onReaders.add(request);
                 inReader.accept(request, state);
             } else {
+                live = state;
                 inExecuting.run();
             }
         }
