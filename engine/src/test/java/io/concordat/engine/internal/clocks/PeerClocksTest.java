@@ -79,7 +79,7 @@ class PeerClocksTest {
         for (long date : List.of(trueDate - HOUR, trueDate + HOUR)) {
             for (int i = 0; i < 600; i++) {
                 trueDate += 100;
-                clocks.decided(1, date + i * 200, OFF);
+                clocks.decided(1, date + i * 200L, OFF);
                 assertThat(clocks.largestOffsetMillis()).isZero();
             }
         }
