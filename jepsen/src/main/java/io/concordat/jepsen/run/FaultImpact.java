@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -122,13 +123,18 @@ public final class FaultImpact {
         for (String name : names) {
             List<FaultSpan> own =
                     faults.stream().filter(f -> f.nemesis().equals(name)).toList();
-            Map<Boolean, List<Call>> byFailure = calls.stream()
+            List<Call> touched = calls.stream()
                     .filter(call -> own.stream().anyMatch(call::affectedBy))
-                    .collect(Collectors.partitioningBy(call -> call.end() == HistoryEvent.Type.INFO
-                            || (call.end() == HistoryEvent.Type.FAIL
-                                    && !mayFail.contains(call.invocation().f()))));
-            int failed = byFailure.getOrDefault(true, List.of()).size();
-            int late = yardstick.delayed(byFailure.getOrDefault(false, List.of()), own, failed > 0);
+                    .toList();
+            Predicate<Call> fails = call -> call.end() == HistoryEvent.Type.INFO
+                    || (call.end() == HistoryEvent.Type.FAIL
+                            && !mayFail.contains(call.invocation().f()));
+            int failures = (int) touched.stream().filter(fails).count();
+            int failed = yardstick.exceedsCalmTimeouts(failures, touched.size()) ? failures : 0;
+            List<Call> others = failed == 0
+                    ? touched
+                    : touched.stream().filter(fails.negate()).toList();
+            int late = yardstick.delayed(others, own, failed > 0);
             int signs = own.stream()
                     .filter(f -> calls.stream().anyMatch(call -> call.affectedBy(f)))
                     .mapToInt(FaultSpan::signs)

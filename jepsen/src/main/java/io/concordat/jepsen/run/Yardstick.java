@@ -26,6 +26,7 @@ final class Yardstick {
     private static final int BEYOND_CHANCE = 4;
 
     private final List<Call> usual;
+    private final double timeoutShare;
     private final long lateNanos;
     private final Map<String, Long> medians;
 
@@ -40,8 +41,17 @@ final class Yardstick {
                 .skip(calm.stream().filter(call -> call.to() < first).count() / 2)
                 .filter(call -> call.end() == HistoryEvent.Type.OK)
                 .toList();
+        long timeouts = calm.stream()
+                .filter(call -> call.end() == HistoryEvent.Type.INFO)
+                .count();
+        timeoutShare = (double) timeouts / Math.max(1, calm.size());
         lateNanos = Math.max(MIN_LATE_NANOS, 2 * (usual.isEmpty() ? MIN_LATE_NANOS : quantile(usual, USUAL_SHARE)));
         medians = medians(usual);
+    }
+
+    /** On an overloaded machine, operations time out without any fault. */
+    boolean exceedsCalmTimeouts(int failures, int operations) {
+        return failures >= BEYOND_CHANCE * timeoutShare * operations;
     }
 
     /**

@@ -101,6 +101,17 @@ class FaultImpactTest {
     }
 
     @Test
+    void aTimeoutProvesNothingIfOperationsTimeOutWithoutFaultsToo() {
+        steady(0, 8_000, 3);
+        operation(8_000, 9_000, HistoryEvent.Type.INFO);
+        steady(9_000, 12_000, 3);
+        operation(12_000, 13_000, HistoryEvent.Type.INFO);
+        steady(13_000, 17_000, 3);
+
+        assertThat(fromTenToFifteenSeconds().tested()).isFalse();
+    }
+
+    @Test
     void aLongStallThatBeginsWithTheFaultIsHarm() {
         steady(0, 10_000, 3);
         operation(10_000, 10_300, HistoryEvent.Type.OK);
