@@ -4,6 +4,9 @@ import static io.concordat.simulation.internal.faults.FaultContext.MILLI;
 
 import io.concordat.api.Condition;
 import io.concordat.api.Outcome;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.LeaderOrder;
 import io.concordat.change.internal.Rotation;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Protocol.Role;
@@ -94,6 +97,7 @@ public final class GreyEpisode {
             case SILENT_HOST -> cluster.network.silence(node.number);
         }
         Sample sample = new Sample();
+        boolean hadTurn = false;
         List<Long> executed = new ArrayList<>();
         for (long at = 0; at < SETTLING_MILLIS + SAMPLE_MILLIS && !checks.broken(); at += STEP_MILLIS) {
             executed.add(newestExecuted());
@@ -105,13 +109,14 @@ public final class GreyEpisode {
             }
             write(at < SETTLING_MILLIS ? new Sample() : sample);
             pass(STEP_MILLIS);
+            hadTurn |= at >= SETTLING_MILLIS && hasTurn(node);
         }
         pass(TIMEOUT_MILLIS);
         if (!checks.broken() && setsThePace) {
             invariants.goesOn(executed.get((int) (SETTLING_MILLIS / STEP_MILLIS)), newestExecuted(), SETTLING_MILLIS);
         } else if (!checks.broken()) {
             invariants.quorumServes(sample.sent, sample.executed, SETTLING_MILLIS);
-            if (!takesTurns()) {
+            if (!hadTurn) {
                 invariants.quorumSetsThePace(sample.sent, sample.prompt, SYNC_MILLIS / 2);
             }
         }
@@ -119,10 +124,20 @@ public final class GreyEpisode {
         clients.forEach(client -> client.rest(false));
     }
 
-    /** Then the broken host becomes the primary too, and sets the pace during its turn. */
-    private boolean takesTurns() {
-        return cluster.plan.protocol.name().equals("pbft")
-                && Rotation.intervalNanos(cluster.first().settings()) != Long.MAX_VALUE;
+    /**
+     * Under rotation the broken host becomes the primary too, and sets the pace during its turn. The others' views
+     * decide, because the broken host may not learn of its turn.
+     */
+    private boolean hasTurn(SimulatedNode broken) {
+        Configuration first = cluster.first();
+        if (!cluster.plan.protocol.name().equals("pbft")
+                || Rotation.intervalNanos(first.settings()) == Long.MAX_VALUE) {
+            return false;
+        }
+        List<Integer> primaries = LeaderOrder.of(first.membership(), SimulatedCluster.GROUP, EpochSettings.of(first));
+        return cluster.nodes.stream()
+                .filter(node -> node.number != broken.number)
+                .anyMatch(node -> primaries.get((int) (node.monitor.term() % primaries.size())) == broken.number);
     }
 
     private long newestExecuted() {
