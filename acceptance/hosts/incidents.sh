@@ -18,17 +18,10 @@ for port in $((BASE + 2)) $((BASE + 12)) $((BASE + 22)); do
   curl -sf "http://127.0.0.1:$port/metrics" "http://127.0.0.1:$port/page.json" || exit 1
 done > "$STATE/pages"
 
-names() { expect "$1: $2" grep -q "^$1 .*$2" "$STATE/causes"; }
-names leak-shop 'map="carts"'
-names leak-warehouse 'map="carts"'
-names declined 'reply="Declined"'
-names flood 'client="batch"'
-names growing 'request="Order"'
-names timers 'method="expire"'
-names saturated 'group="shop"'
-names scan 'request="Report"'
-names cache 'request="Fetch"'
-names stall 'method="store.write"'
+for incident in leak-shop leak-warehouse declined flood growing timers saturated scan cache stall; do
+  line=$(grep "^$incident " "$STATE/causes")
+  expect "$incident: the cause is ${line#* * * * }" test "$(cut -d' ' -f4 <<< "$line")" = true
+done
 SHARE=$(awk '$1 == "saturated" { printf "%.2f", $2 / $3 }' "$STATE/causes")
 expect "queries make the thread busy: $SHARE" jq -ne "$SHARE > 0.8"
 expect "the log names the slow query" grep -qF 'query(Report) of client batch took' "$STATE"/member-*.log

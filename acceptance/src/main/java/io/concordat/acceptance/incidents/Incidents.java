@@ -20,11 +20,15 @@ import java.util.stream.Stream;
 
 /**
  * The client "web" keeps paying, while the client "batch" causes one incident after the other. For each, this prints
- * the series of a metric that has grown most on any member.
+ * the series of a metric that has grown most on any member, and whether that is the cause.
  */
 public final class Incidents {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final long POLL_MILLIS = 200;
     private static final String TIME = "concordat_calls_seconds_sum";
+    private static final String CALLS = "concordat_calls_seconds_count";
+    private static final String CALLS_BY_CLIENT = "concordat_calls_by_client_seconds_count";
+    private static final String BUSY = "concordat_executing_seconds_total";
     private static final String CUSTOMER = "private-customer";
     /** More than the cache of the stores holds. */
     private static final int FILES = 12_000;
@@ -34,6 +38,9 @@ public final class Incidents {
     private final TypedGroup<Shop.Request, Object> web;
     private final TypedGroup<Shop.Request, Object> batch;
     private int number;
+
+    /** {@code cause} is a label of the series that should grow most. */
+    private record Incident(String name, String metric, String cause) {}
 
     private Incidents(String group, int basePort, ConcordatClient web, ConcordatClient batch) {
         this.group = group;
@@ -67,31 +74,29 @@ public final class Incidents {
         web.submit(new Shop.Pay(CUSTOMER, 1)).join();
         send(3_000, () -> new Shop.Browse(number++));
         flush.run();
-        // Sizes are measured every five seconds.
-        Thread.sleep(7_000);
-        report("leak-" + group, metric, before, 0);
+        report(new Incident("leak-" + group, metric, "map=\"carts\""), before, 0);
     }
 
     private void ofRequests() throws Exception {
-        stage("declined", "concordat_calls_seconds_count", 100, () -> new Shop.Pay(CUSTOMER, 500));
-        stage("flood", "concordat_calls_by_client_seconds_count", 2_000, () -> new Shop.Pay(CUSTOMER, 1));
-        stage("growing", TIME, 1, () -> new Shop.Order(1_000 * number++, 1_000));
-        stage("timers", TIME, 1, () -> new Shop.Remind(CUSTOMER));
-        stage("saturated", "concordat_executing_seconds_total", 32, () -> new Shop.Report(CUSTOMER, 1));
-        stage("scan", TIME, 1, () -> new Shop.Report(CUSTOMER, 30));
+        stage(new Incident("declined", CALLS, "reply=\"Declined\""), 100, () -> new Shop.Pay(CUSTOMER, 500));
+        stage(new Incident("flood", CALLS_BY_CLIENT, "client=\"batch\""), 2_000, () -> new Shop.Pay(CUSTOMER, 1));
+        stage(new Incident("growing", TIME, "request=\"Order\""), 1, () -> new Shop.Order(1_000 * number++, 1_000));
+        stage(new Incident("timers", TIME, "method=\"expire\""), 1, () -> new Shop.Remind(CUSTOMER));
+        stage(new Incident("saturated", BUSY, "group=\"shop\""), 32, () -> new Shop.Report(CUSTOMER, 1));
+        stage(new Incident("scan", TIME, "request=\"Report\""), 1, () -> new Shop.Report(CUSTOMER, 30));
     }
 
     private void ofStore(Path stall) throws Exception {
         for (int first = 0; first < FILES; first += 100) {
             batch.submit(new Shop.Attach(first, 100)).join();
         }
-        stage("cache", TIME, 4, () -> new Shop.Fetch(number++, FILES));
+        stage(new Incident("cache", TIME, "request=\"Fetch\""), 4, () -> new Shop.Fetch(number++, FILES));
         Files.createFile(stall);
-        stage("stall", TIME, 1, () -> new Shop.Attach(10 * number++, 10));
+        stage(new Incident("stall", TIME, "method=\"store.write\""), 1, () -> new Shop.Attach(10 * number++, 10));
     }
 
-    private void stage(String name, String metric, int atOnce, Supplier<Shop.Request> requests) throws Exception {
-        Map<String, Double> before = scrape(metric);
+    private void stage(Incident incident, int atOnce, Supplier<Shop.Request> requests) throws Exception {
+        Map<String, Double> before = scrape(incident.metric);
         long began = System.nanoTime();
         while (System.nanoTime() - began < TimeUnit.SECONDS.toNanos(3)) {
             CompletableFuture<?> payment = web.submit(new Shop.Pay(CUSTOMER, 1));
@@ -99,9 +104,7 @@ public final class Incidents {
             payment.join();
         }
         double seconds = (System.nanoTime() - began) / 1e9;
-        // A new series appears within half a second.
-        Thread.sleep(1_000);
-        report(name, metric, before, seconds);
+        report(incident, before, seconds);
     }
 
     private void send(int count, Supplier<Shop.Request> requests) {
@@ -112,12 +115,27 @@ public final class Incidents {
                 .forEach(CompletableFuture::join);
     }
 
-    private void report(String name, String metric, Map<String, Double> before, double seconds) throws IOException {
-        Map<String, Double> growth = scrape(metric);
-        growth.replaceAll((series, value) -> value - before.getOrDefault(series, 0.0));
+    /** Sizes are measured and new series appear only now and then. So this waits until the cause has grown at all. */
+    private void report(Incident incident, Map<String, Double> before, double seconds) throws Exception {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        Map<String, Double> growth = growth(incident.metric, before);
+        while (growth.keySet().stream().noneMatch(series -> series.contains(incident.cause))
+                && System.nanoTime() - deadline < 0) {
+            Thread.sleep(POLL_MILLIS);
+            growth = growth(incident.metric, before);
+        }
         Map.Entry<String, Double> top =
                 growth.entrySet().stream().max(Map.Entry.comparingByValue()).orElse(Map.entry("nothing", 0.0));
-        System.out.println(name + " " + top.getValue() + " " + seconds + " " + top.getKey());
+        boolean named = top.getKey().contains(incident.cause);
+        System.out.println(incident.name + " " + top.getValue() + " " + seconds + " " + named + " " + top.getKey());
+    }
+
+    /** Only the series that have grown. */
+    private Map<String, Double> growth(String metric, Map<String, Double> before) throws IOException {
+        Map<String, Double> growth = scrape(metric);
+        growth.replaceAll((series, value) -> value - before.getOrDefault(series, 0.0));
+        growth.values().removeIf(grown -> grown <= 0);
+        return growth;
     }
 
     private Map<String, Double> scrape(String metric) throws IOException {
