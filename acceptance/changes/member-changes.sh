@@ -2,9 +2,10 @@
 # Shows: the cluster grows by two members, replaces members, and shrinks again. Nothing is lost, and no gap exceeds 1 s, or 5 s if nodes are also killed
 # Scale: 0.25
 #
-# Under one bench, a cluster grows by two, has every original member replaced, and shrinks by two: nothing is lost, and no
+# Under one bench, a cluster grows by two, has original members replaced, and shrinks by two: nothing is lost, and no
 # answer takes over a second. Then the same while a member gets SIGKILL every 5 s, with no gap above 5 s.
-# The scale is the share of the members that are replaced. PROTOCOLS (raft pbft) and KILLS (false true) choose some of the four runs.
+# The scale is the share of the members that are replaced, so the nightly run replaces all.
+# PROTOCOLS (raft pbft) and KILLS (false true) choose some of the four runs.
 . "$(dirname "$0")/../lib/lib.sh"
 . "$ROOT/acceptance/lib/changes.sh"
 WARMUP=20

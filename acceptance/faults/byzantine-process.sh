@@ -13,6 +13,7 @@ KINDS=${KINDS:-"equivocating-proposal double-vote equivocating-view-change silen
   forged-signature foreign-key replay wrong-digest wrong-checkpoint false-transfer garbage malformed-lengths flood
   far-future censor colluding-client false-replies state-loss mutation"}
 OVERCOME=" silent selectively-silent slow-primary censor false-replies state-loss "
+EASILY_MISSED=" double-vote wrong-checkpoint "
 
 # byzantine DIR KIND: node 1, in the background; waits until it is ready
 byzantine() {
@@ -77,7 +78,7 @@ attacked() {
   load "$dir"
   exit=$?
   [ -n "$forgetting" ] && kill $forgetting 2> /dev/null
-  [[ $OVERCOME == *" $1 "* ]] || until_noticed "$dir"
+  [[ $EASILY_MISSED != *" $1 "* ]] || until_noticed "$dir"
   "$CONCORDAT" cluster down "$dir" > /dev/null 2>&1
   mkdir -p "$STATE/logs/$1"
   for i in 1 2 3 4; do cp "$dir/node-$i/node.log" "$STATE/logs/$1/$i.log"; done

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows: a remote client needs at most 16 MB of jars, no RocksDB, and no library that it has not needed so far
+# Shows: a remote client needs at most 13 MB of libraries and 4 MB of our own jars, no RocksDB, and no library that it has not needed so far
 # Scale: 1
 . "$(dirname "$0")/../lib/lib.sh"
 JARS="$WORK/jars"
@@ -21,7 +21,9 @@ libraries() { ls "$JARS" | sed '/^concordat-/d; s/-[0-9].*//' | LC_ALL=C sort -u
 expect "the client's dependencies can be collected" collect
 BYTES=$(cat "$JARS"/*.jar | wc -c)
 for jar in "$JARS"/*.jar; do say "$(wc -c < "$jar") ${jar##*/}"; done
-expect "at most 16 MB: $BYTES" test "$BYTES" -le 16000000
+OWN=$(cat "$JARS"/concordat-*.jar | wc -c)
+expect "the libraries have at most 13 MB: $((BYTES - OWN))" test $((BYTES - OWN)) -le 13000000
+expect "our own jars have at most 4 MB: $OWN" test "$OWN" -le 4000000
 expect "no new library" diff <(printf '%s\n' $LIBRARIES) <(libraries)
 expect "no RocksDB, no engine" test -z "$(find "$JARS" -name '*rocksdb*' -o -name 'concordat-engine*')"
-finish "{\"bytes\":$BYTES,\"jars\":$(find "$JARS" -name '*.jar' | wc -l)}"
+finish "{\"bytes\":$BYTES,\"ownBytes\":$OWN,\"jars\":$(find "$JARS" -name '*.jar' | wc -l)}"

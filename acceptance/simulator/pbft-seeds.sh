@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows: no invariant is violated under all faults, with four and with seven members
+# Shows: no invariant is violated under all faults, with four and with seven members, and from scale 0.1 on every fault hits primaries and backups
 # Scale: 0.04
 #
 # PBFT under every fault without Byzantine replicas: many seeds of n=4, some of n=7, a few with real Ed25519. No seed fails.
@@ -26,4 +26,6 @@ commit_seeds pbft --protocol pbft --nodes 4 --faults all --sim-time 20s
 SPEED=$(awk -v s="$(sum four simulatedSeconds)" -v w="$(sum four wallSeconds)" 'BEGIN { printf "%.1f", (w > 0 ? s / w : 0) }')
 expect "no failure among $(sum four seeds) + $(sum seven seeds) + $(sum real seeds) seeds" \
   test "$(sum four failures)$(sum seven failures)$(sum real failures)" = 000
+every_role $((FOUR + SEVEN)) 500 primary backup < <(cat "$STATE"/{four,seven}-*)
+every_role $((FOUR + SEVEN)) 2000 recovery < <(cat "$STATE"/{four,seven}-*)
 finish "{\"four\":$(sum four seeds),\"seven\":$(sum seven seeds),\"real\":$(sum real seeds),\"commitSeeds\":\"$RANGE\",\"failures\":$(sum four failures),\"timesRealTime\":$SPEED}"

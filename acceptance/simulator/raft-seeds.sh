@@ -37,16 +37,7 @@ by_role() {
         END { for (k in n) print k, n[k] }' | sort
 }
 by_role > "$STATE/by-role"
-# A fault that is aimed at replicas at all has to be seen in all of their roles.
-missing() {
-  awk '$2 != "world" && $2 != "down" { aimed[$1]; met[$1 " " $2] }
-    END { n = split("leader follower candidate recovery", roles, " ")
-      for (f in aimed) for (i = 1; i <= n; i++) if (!((f " " roles[i]) in met)) print f "/" roles[i] }' "$STATE/by-role" | sort
-}
-MISSING=$(missing | tr '\n' ' ')
-if awk -v n=$((THREE + FIVE)) 'BEGIN { exit !(n >= 2000) }'; then
-  expect "every fault met every role (missing: ${MISSING:-none})" test -z "$MISSING"
-fi
+every_role $((THREE + FIVE)) 2000 leader follower candidate recovery < <(cat "$STATE"/n[35]-*)
 expect "30 kinds of faults fired" test "$(awk '{ print $1 }' "$STATE/by-role" | sort -u | wc -l)" -ge 30
 PACE=$(awk -v s="$(sum 3 simulatedSeconds)" -v w="$(sum 3 wallSeconds)" 'BEGIN { printf "%.0f", s / (w > 0 ? w : 1) }')
 
