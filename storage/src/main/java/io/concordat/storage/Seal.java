@@ -24,8 +24,8 @@ final class Seal {
     private static final String TITLE = "concordat-seal 1\n";
     private static final int BLOCK = 1 << 16;
     private static final List<String> SEALED = List.of("IDENTITY", "log", "slots", "snapshots");
-    /** A differing state that is kept only for analysis. An operator may delete it. */
-    private static final String KEPT_ASIDE = "snapshots/[^/]+/aside-manifest-[^/]+";
+    /** An operator deletes these to give up a differing state, or the checkpoints of another log. */
+    private static final String KEPT_ASIDE = "snapshots/[^/]+/(aside-manifest-[^/]+|other-log)";
 
     private static final String SAVED_MANIFEST = "snapshots/[^/]+/saved-manifest-[^/]+";
     private static final String CHUNK = "snapshots/[^/]+/(chunk|patch)-[^/]+";
@@ -74,7 +74,8 @@ final class Seal {
                     Advice.with(
                             directory.resolve(mismatch.file()) + " at offset " + mismatch.offset() + ": "
                                     + mismatch.what(),
-                            "Check the disk. " + Advice.FETCH_AGAIN + localCure(mismatch.file())));
+                            "Check the disk. " + Advice.FETCH_AGAIN + localCure(mismatch.file())
+                                    + volumeCure(mismatch.file())));
         }
     }
 
@@ -86,6 +87,15 @@ final class Seal {
             return " Or delete this file and " + start;
         }
         return file.matches(CHUNK) ? " Or delete " + start : "";
+    }
+
+    /** A run without the volume has sealed the files beneath its mount point. */
+    private static String volumeCure(String file) {
+        int slash = file.indexOf('/');
+        return slash < 0
+                ? ""
+                : " If data/" + file.substring(0, slash) + " is a volume, mount it. If it is mounted now, but was not"
+                        + " during the last run, delete data/SEAL.";
     }
 
     /** The first difference, or null when all is as it was sealed. */

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.context;
 
+import io.concordat.api.Condition;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.leading.LeaderMoves;
 import io.concordat.engine.internal.leading.Tenures;
@@ -67,6 +68,7 @@ public final class GroupParts {
         this.keptEpochs = new KeptEpochs(this, opened);
         snapshots.store.importOn(task -> loop("store").execute(task));
         snapshots.store.fetchWithin(node.shared().pieces);
+        snapshots.store.checkpoints().warnThrough(message -> conditions.warn(Condition.OTHER_LOG, message));
         conditions.onReadinessChange(this::roleChanged);
     }
 

@@ -34,6 +34,8 @@ public final class StoreState implements BatchedState, MoveTarget {
     /** Held while a group checks that the store has no owner, and marks it as its own. */
     public final Object claimLock = new Object();
 
+    public final RunCounter runs;
+
     private volatile BufferedDatabase database;
 
     private volatile Runnable writeCheck = this::refuseWithoutNode;
@@ -53,6 +55,11 @@ public final class StoreState implements BatchedState, MoveTarget {
     }
 
     public StoreState(StoreDatabase empty) {
+        this(empty, RunCounter.NONE);
+    }
+
+    public StoreState(StoreDatabase empty, RunCounter runs) {
+        this.runs = runs;
         this.database = new BufferedDatabase(empty, new StoreTotals());
     }
 

@@ -15,7 +15,6 @@ import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
-import io.concordat.engine.conformance.DrivenLoop;
 import io.concordat.engine.disk.InMemoryFolder;
 import io.concordat.engine.internal.execution.UserMachine.ApplyFailedException;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
@@ -26,8 +25,10 @@ import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.engine.internal.snapshot.SnapshotWriter;
 import io.concordat.engine.internal.snapshot.SnapshotWriter.WriteJob.Metadata;
 import io.concordat.engine.internal.snapshot.StoreCheckpoints;
+import io.concordat.engine.internal.snapshot.StoreTraces;
 import io.concordat.error.ErrorCode;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -39,7 +40,8 @@ class DurableMachineTest {
     private static final long LIFE = 1_000_000_000L;
 
     private final TestClient client = TestGroup.client("a");
-    private final InMemoryFolder folder = new InMemoryFolder();
+    private final List<String> warnings = new ArrayList<>();
+    private InMemoryFolder folder = new InMemoryFolder();
     private final MemoryStore store = new MemoryStore();
     private Supplier<StateMachine> machines = Appender::new;
     private SnapshotStore snapshots;
@@ -85,6 +87,9 @@ class DurableMachineTest {
     private MachineSource process(int node) throws IOException {
         StoreCheckpoints checkpoints = new StoreCheckpoints(TestGroup.CONTEXT.cluster(), 3, node);
         checkpoints.findWith(() -> store);
+        checkpoints.noteIn(new StoreTraces(folder, 3, last.index()));
+        warnings.clear();
+        checkpoints.warnThrough(warnings::add);
         snapshots = SnapshotStore.open(folder, checkpoints);
         return new MachineSource(machines, new MachineCalls("test"), false, checkpoints);
     }
@@ -172,82 +177,85 @@ class DurableMachineTest {
     }
 
     @Test
-    void anOlderLogKeepsTheCheckpointsOfTheRightOneUntilItHasCaughtUp() throws IOException {
+    void anOlderLogKeepsTheCheckpointsOfTheRightOneUntilAnOperatorGivesThemUp() throws IOException {
         run(client.commands(1, "a"));
-        snapshot();
+        Manifest shared = snapshot();
+        InMemoryFolder copy = folder.copy();
+        LogEntry endOfCopy = last;
         run(client.commands(2, "b"));
-        run(client.commands(3, "c"));
         snapshot();
-        for (String file : folder.list()) {
-            folder.delete(file);
+
+        folder = copy;
+        last = endOfCopy;
+        Manifest newest = shared;
+        for (int command = 2; command < 5; command++) {
+            restart(newest);
+            assertThat(warnings).singleElement().asString().contains("delete data/snapshots/3/other-log");
+            run(client.commands(command, "x"));
+            newest = snapshot();
+            snapshots.prune(1, Set.of());
         }
-        last = LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS);
-        begin();
+        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactlyInAnyOrder("", "a", "ab", "axxx");
 
+        folder.delete("other-log");
+        restart(newest);
         snapshots.sweep();
-        run(client.commands(1, "x"));
-        snapshot();
-        run(client.commands(2, "y"));
-        snapshot();
-        snapshots.prune(1, Set.of());
-        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "a", "xy", "abc");
-
-        run(client.commands(3, "z"));
-        snapshot();
-        snapshots.prune(1, Set.of());
-        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "xyz");
+        assertThat(warnings).isEmpty();
+        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "axxx");
     }
 
     @Test
-    void anOlderLogKeepsTheCheckpointThatItSharesWithTheRightOne() throws IOException {
-        run(client.commands(1, "a"));
+    void anOlderLogDoesNotReplaceACheckpointThatItReachesToo() throws IOException {
         Manifest shared = snapshot();
-        var endOfCopy = last;
-        run(client.commands(2, "b"));
-        run(client.commands(3, "c"));
-        group.freezeDurably();
+        InMemoryFolder copy = folder.copy();
+        LogEntry endOfCopy = last;
+        run(client.commands(1, "a"));
+        snapshot();
+        Bytes original = store.saved.lastEntry().getValue();
 
+        folder = copy;
         last = endOfCopy;
         restart(shared);
-        run(client.commands(2, "x"));
-        snapshot();
-        snapshots.prune(1, Set.of());
-
-        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "a", "ax", "abc");
-    }
-
-    @Test
-    void stoppingAnOlderLogKeepsTheCheckpointsOfTheRightOne() throws IOException {
-        Manifest shared = snapshot();
-        var endOfCopy = last;
         run(client.commands(1, "a"));
-        group.freezeDurably();
+        snapshot();
 
-        last = endOfCopy;
-        restart(shared);
-        run(client.commands(1, "x"));
-        run(client.commands(2, "y"));
-        DrivenLoop loop = new DrivenLoop();
-        new SnapshotWriter(snapshots, Runnable::run, loop, loop, Settings.NONE, event -> {})
-                .save(group.freezeDurably(), new Metadata(1, last.hash(), TestGroup.GENESIS, Pace.NONE));
-        snapshots.sweep();
-
-        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "", "a", "xy");
+        assertThat(store.saved.lastEntry().getValue()).isSameAs(original);
     }
 
     @Test
-    void theCheckpointOfAnInterruptedSnapshotGoesWithTheNextSnapshot() throws IOException {
+    void withoutANoteOnlyACheckpointBeyondTheLogIsKept() throws IOException {
         Manifest manifest = snapshot();
+        LogEntry shorter = last;
         run(client.commands(1, "a"));
         group.freezeDurably();
+        folder.delete("store-traces");
+        InMemoryFolder copy = folder.copy();
 
         restart(manifest);
-        group.apply(last);
-        run(client.commands(2, "b"));
-        snapshot();
-        snapshots.prune(1, Set.of());
+        assertThat(warnings).isEmpty();
 
-        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "ab");
+        folder = copy;
+        last = shorter;
+        restart(manifest);
+        snapshots.sweep();
+        assertThat(warnings).hasSize(1);
+        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "", "a");
+    }
+
+    /** PBFT executes an entry before its log has it, and a transfer imports a store before the log moves. */
+    @Test
+    void aCheckpointThatACrashLeavesBeyondTheLogIsDeletedWithoutAWarning() throws IOException {
+        Manifest manifest = snapshot();
+        LogEntry durable = last;
+        run(client.commands(1, "a"));
+        group.freezeDurably();
+
+        last = durable;
+        restart(manifest);
+        snapshots.sweep();
+
+        assertThat(warnings).isEmpty();
+        assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "");
     }
 
     @Test

@@ -323,7 +323,7 @@ class SnapshotFetchTest {
         myStore.whileDeleting = () -> assertThat(catchThrowable(() -> checkpoints.piece(2, 50, state, 0)))
                 .isInstanceOf(IOException.class);
 
-        checkpoints.keepOnly(Set.of(), 0);
+        checkpoints.keepOnly(Set.of());
 
         assertThat(myStore.saved).doesNotContainKey(checkpoints.name(50, state));
         assertThat(myStore.streams).isZero();

@@ -36,37 +36,53 @@ public final class EpochFiles {
     private final FirstEpochFile origin;
     private final EpochHistory known;
     private final AddressOverrides overrides;
+    private final boolean aheadOfData;
     private boolean raised;
 
-    private EpochFiles(Path home, ClusterFile file, FirstEpochFile origin, EpochHistory known) {
+    private EpochFiles(Path home, ClusterFile file, FirstEpochFile origin, EpochHistory known, long inData) {
         this.home = home;
         this.file = file;
         this.origin = origin;
         this.known = known;
+        this.aheadOfData = known.epoch() > inData
+                && Files.exists(home.resolve(NodeFile.DATA).resolve("slots"));
         this.overrides = AddressOverrides.read(home);
     }
 
     /** Writes nothing. Throws {@link ConfigRefused}, also for a {@code cluster.toml} that matches no epoch. */
     public static EpochFiles read(Path home, ClusterFile file) {
         FirstEpochFile stored = FirstEpochFile.read(home.resolve(NodeFile.DATA), file.id());
-        EpochHistory known = history(home, stored == null ? file : stored.first());
+        Copies copies = copies(home, stored == null ? file : stored.first());
+        EpochHistory known = copies.newest();
         Configuration newest = known.configuration();
         if (newest == null) {
-            return new EpochFiles(home, file, FirstEpochFile.of(file), file.history());
+            return new EpochFiles(home, file, FirstEpochFile.of(file), file.history(), 0);
         }
         return new EpochFiles(
-                home, file, stored == null ? FirstEpochFile.of(file) : stored.accept(file, newest), known);
+                home,
+                file,
+                stored == null ? FirstEpochFile.of(file) : stored.accept(file, newest),
+                known,
+                copies.epochInData());
     }
 
     /** The later of the two copies. One that is damaged does no harm while the other is there. */
     public static EpochHistory history(Path home, ClusterFile first) {
+        return copies(home, first).newest();
+    }
+
+    private record Copies(EpochHistory newest, long epochInData) {}
+
+    private static Copies copies(Path home, ClusterFile first) {
         EpochHistory newest = first.history();
+        long inData = 0;
         ConfigRefused damaged = null;
         for (Path directory : List.of(home, home.resolve(NodeFile.DATA))) {
             try {
                 if (Files.exists(directory.resolve(EpochsFile.NAME))) {
                     EpochHistory found = EpochsFile.read(directory, first);
                     newest = found.configuration() != null && found.epoch() > newest.epoch() ? found : newest;
+                    inData = directory.equals(home) ? 0 : found.epoch();
                 }
             } catch (ConfigRefused e) {
                 damaged = e;
@@ -78,7 +94,15 @@ public final class EpochFiles {
             }
             LOG.warn("{}. The node uses its other copy of that file.", damaged.getMessage());
         }
-        return newest;
+        return new Copies(newest, inData);
+    }
+
+    /**
+     * Whether the start has found its epoch only beside {@code cluster.toml}, although {@code data/} had been in use.
+     * The node writes that file last, so another data directory has run here.
+     */
+    public boolean isAheadOfData() {
+        return aheadOfData;
     }
 
     /** {@code cluster.toml} as it is now. */

@@ -7,6 +7,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.NodeFile;
+import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.legacy.ReleasedSingleMember;
 import io.concordat.runtime.internal.PartialFile;
 import io.concordat.runtime.internal.PortableFiles;
@@ -68,6 +69,7 @@ public final class SingleMemberFile {
             write(file, cluster, true);
             return parse(file, Files.readAllLines(file, StandardCharsets.UTF_8));
         }
+        NodeDirectory.requireData(home, "");
         return cluster;
     }
 

@@ -67,6 +67,9 @@ public final class NetworkEpochs extends NodeEpochs {
         this.data = data;
         this.customizer = customizer;
         this.listening = directory.self(known());
+        if (directory.epochs().isAheadOfData()) {
+            doubtKnownEpoch();
+        }
         parts.keys().all().forEach(transport::identity);
         directory.epochs().warnOfOverrides();
         follow(known());

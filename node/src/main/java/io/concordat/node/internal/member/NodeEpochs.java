@@ -74,6 +74,7 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     private volatile Settings measured = Settings.NONE;
     private volatile Runnable onChange = () -> {};
     private @Nullable Executor background;
+    private volatile long doubtedEpoch;
     private long storedEpoch;
     private boolean closed;
 
@@ -99,6 +100,19 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
 
     /** Makes {@code history} durable. */
     public abstract void store(EpochHistory history) throws IOException;
+
+    /**
+     * The known epoch comes from another data directory. If that was an older copy, this log can never enter the epoch,
+     * and the operator must be able to take it back. So it is not stored before the log has entered it.
+     */
+    final void doubtKnownEpoch() {
+        doubtedEpoch = known.epoch();
+    }
+
+    /** 0 for none. */
+    public final long doubtedEpoch() {
+        return doubtedEpoch;
+    }
 
     /** Call it before the engine starts, when the directory is locked. */
     public final void begin() throws IOException {
@@ -300,7 +314,7 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
 
     private void storeKnown() throws IOException {
         EpochHistory history = known;
-        if (history.epoch() > storedEpoch) {
+        if (history.epoch() > Math.max(storedEpoch, doubtedEpoch)) {
             store(history);
             storedEpoch = history.epoch();
         }
@@ -338,6 +352,9 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
 
     @Override
     public void settled(Configuration configuration) {
+        if (configuration.epoch() >= doubtedEpoch) {
+            doubtedEpoch = 0;
+        }
         write(() -> {
             // A start must find the epoch that enrols the remaining key.
             storeKnown();

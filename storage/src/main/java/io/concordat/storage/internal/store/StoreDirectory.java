@@ -69,7 +69,7 @@ public final class StoreDirectory implements KeyedStore, Closeable {
             lock.close();
             throw e;
         }
-        this.state = new StoreState(database);
+        this.state = new StoreState(database, new RunFile(directory.resolve("RUN")));
     }
 
     private static void requireTargets(Path place) throws IOException {
