@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows: three processes on disk lose nothing when they are started without the volumes of their logs, or with old copies of them
+# Shows: three processes on disk lose nothing when they are started without the volumes of their logs, or with old copies of them; a purge afterwards erases a value
 # Scale: 1
 #
 # 20,000 entries of 500 bytes, times SCALE. Directories that are moved to data/ stand in for mounts. With
@@ -37,7 +37,8 @@ serve early fill:early:10
 signal_programs TERM 1 2 3
 keep_copies old
 
-start filled "fill:entries:$ENTRIES" load:later
+SECRET=Zq8vK2mWx7Lp4Rt9Yb3Nc6Hd1Gf5Js0A
+start filled "note:$SECRET" "fill:entries:$ENTRIES" load:later
 reaches 1 grep later "${OUTPUTS[1]}" || exit 1
 # After two snapshots, the log can no longer rebuild a store.
 for _ in 1 2; do "$CONCORDAT" snapshot save --all --cluster "$C" --timeout 2m > /dev/null || exit 1; done
@@ -55,12 +56,34 @@ for attempt in first second; do
 done
 
 swap beneath old
-serve old fill:astray:1
-signal_programs TERM 1 2 3
-for node in 1 2 3; do expect "member $node warns of the old copy" grep -q 'but the log ends at' "$STATE/old-$node.log"; done
+for run in 1 2; do
+  serve "old$run" "fill:astray$run:100"
+  for node in 1 2 3; do expect "member $node warns of the old copy" grep -q 'other-log' "$STATE/old$run-$node.log"; done
+  "$CONCORDAT" snapshot save --all --cluster "$C" --timeout 2m > /dev/null || exit 1
+  "$CONCORDAT" client add --name "astray$run" --cluster "$C" --timeout 2m > /dev/null || exit 1
+  signal_programs TERM 1 2 3
+done
 
+# The steps of docs/use/durable-state.md.
 swap old right
-serve right check:early:10 "check:entries:$ENTRIES" "$LATER"
+rm "$C/epochs" "$C"/node-?/epochs || exit 1
+serve right check:early:10 "check:entries:$ENTRIES" "$LATER" note:forgotten
 LOST=$(result 1 | json lost)
 expect "every acknowledged entry is there" test "$LOST" = 0
+signal_programs TERM 1 2 3
+rm "$C"/node-?/data/snapshots/*/other-log || exit 1
+
+# Member 3 gets new disks, and is killed as soon as it has the snapshot of the others.
+rm -rf "$C"/node-3/data/[!s]* "$C"/node-3/data/{slots,snapshots} "$WORK"/stores-3/* "$C"/node-3-stores
+start transfer
+until compgen -G "$C/node-3/data/snapshots/1/manifest-*[0-9a-f]" > /dev/null; do all_run || exit 1; done
+kill_programs 3
+start_program 3 "$STATE/returned-3" 512m "$C/node-3"
+result 3 > /dev/null || exit 1
+# PROGRAM decides where the stores are.
+holders() { grep -Rls "$SECRET" "$C"/node-*; }
+expect "the replaced value is still in some file" test -n "$(holders)"
+expect "the purge ends" "$CONCORDAT" snapshot save --purge --cluster "$C" --timeout 1m > /dev/null 2> "$STATE/purge.log"
+expect "it does not warn" test -z "$(grep WARNING "$STATE/purge.log")"
+expect "no file of any member holds the value" test -z "$(holders)"
 finish "{\"acknowledged\":$((10 + ENTRIES + ${LATER##*:})),\"lost\":$LOST}"

@@ -17,6 +17,7 @@ import io.concordat.client.Administration;
 import io.concordat.client.ClusterClient;
 import io.concordat.engine.disk.InMemoryFolder;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import java.io.IOException;
 import java.time.Duration;
@@ -78,6 +79,30 @@ class ErasureTest {
         saveNew();
         script.pass(2_000);
         assertThat(keepsTheSecret()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aMemberThatHasJoinedKeepsNoSnapshotOrEntryAtTheOthers(String protocol) throws MalformedException {
+        start(ScriptedChanges.plan(protocol, 4, ONLY_ON_REQUEST));
+        int learner = script.addLearner();
+        script.until("it has joined", () -> script.cluster.nodes.stream()
+                .anyMatch(node -> node.number == learner && node.runsIn(script.epoch())));
+        script.pass(2_000);
+        long joined = stored().get(0).index();
+
+        saveNew();
+        script.pass(1_000); // until the learner's next fingerprint
+        saveNew();
+        script.pass(2_000);
+
+        for (int node : client.nodes()) {
+            SimulatedNode voter = script.cluster.node(node);
+            assertThat(voter.host().orElseThrow().metrics(0).getFirstIndex()).isGreaterThan(joined + 1);
+            assertThat(voter.disk.folder(0).list())
+                    .filteredOn(file -> file.startsWith("manifest-"))
+                    .hasSize(2);
+        }
     }
 
     /** Keeps its last command beside enough other data for a patch. */

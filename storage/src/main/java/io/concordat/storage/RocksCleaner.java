@@ -1,5 +1,6 @@
 package io.concordat.storage;
 
+import io.concordat.storage.internal.FolderSize;
 import io.concordat.storage.internal.store.RocksVersions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -90,6 +93,29 @@ final class RocksCleaner implements AutoCloseable {
         }
     }
 
+    /** As {@link io.concordat.engine.internal.log.PurgeableLog#purge}. It does not wait for a quiet moment. */
+    CompletableFuture<?> purge() {
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        long needed = progress() + db.getLongProperty("rocksdb.cur-size-all-mem-tables");
+                        if (!hasRoomFor(needed)) {
+                            throw new IOException("a copy of " + directory + " needs " + ((needed + SLACK_BYTES) >> 20)
+                                    + " MiB of free space");
+                        }
+                        flush();
+                        rewrite();
+                    } catch (RocksDBException | IOException e) {
+                        throw new CompletionException(new IOException(e.getMessage(), e));
+                    }
+                },
+                thread);
+    }
+
+    long progress() throws IOException {
+        return FolderSize.of(directory);
+    }
+
     private synchronized void lookAfter(Duration pause) {
         scheduled = !waiting.isEmpty() || !pause.isZero();
         if (scheduled && !thread.isShutdown()) {
@@ -153,12 +179,16 @@ final class RocksCleaner implements AutoCloseable {
         boolean small = live + db.getLongProperty("rocksdb.live-sst-files-size") <= SLACK_BYTES;
         long tolerated = small ? 0 : Math.max(live, SLACK_BYTES);
         if (garbage > tolerated && hasRoomFor(live + tables)) {
-            copyLiveBlobs(true);
-            try {
-                db.compactRange(db.getDefaultColumnFamily(), null, null, compaction);
-            } finally {
-                copyLiveBlobs(false);
-            }
+            rewrite();
+        }
+    }
+
+    private void rewrite() throws RocksDBException {
+        copyLiveBlobs(true);
+        try {
+            db.compactRange(db.getDefaultColumnFamily(), null, null, compaction);
+        } finally {
+            copyLiveBlobs(false);
         }
     }
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -225,6 +226,16 @@ final class RocksStore implements FileLog {
         if (failure == null && !tuning.readOnly()) {
             cleaner.request(settled);
         }
+    }
+
+    @Override
+    public CompletableFuture<?> purge() {
+        return cleaner.purge();
+    }
+
+    @Override
+    public long purgeProgress() throws IOException {
+        return cleaner.progress();
     }
 
     @Override

@@ -94,6 +94,32 @@ class RocksCleanerTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {RocksStore.BLOB_BYTES / 2, 16 * RocksStore.BLOB_BYTES})
+    void aPurgeErasesADeletedValueFromALargeLog(int size, @TempDir Path home) throws Exception {
+        Path log = home.resolve("log");
+        String secret = "personal data";
+        Bytes kept = Bytes.wrap(new byte[size]);
+        try (RocksStore store = RocksStore.open(log, false)) {
+            write(store, new Change.Put(key(0), Bytes.utf8(secret + ".".repeat(size))));
+            for (int index = 1; index <= BURST_BYTES / size; index++) {
+                write(store, new Change.Put(key(index), kept));
+            }
+            flush(store);
+            write(store, new Change.DeleteRange(key(0), key(1)));
+
+            store.purge().join();
+
+            assertThat(store.get(key(1))).isEqualTo(kept);
+            for (File file : Objects.requireNonNull(log.toFile().listFiles())) {
+                assertThat(Files.readString(file.toPath(), StandardCharsets.ISO_8859_1)
+                                .contains(secret))
+                        .as(file.getName())
+                        .isFalse();
+            }
+        }
+    }
+
     @Test
     void aLargeValueCanBeReadFromAStoppedStoreThatIsFullyCompacted(@TempDir Path home) throws Exception {
         Path log = home.resolve("log");

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 
 /**
  * Named series of entries, whose values follow from their keys. A request is {@code NAME FROM TO}. As a command it
- * writes those entries, and as a query it counts those that are intact.
+ * writes those entries, and as a query it counts those that are intact. The command {@code note=TEXT} replaces one text.
  */
 public final class Series implements StateMachine {
     private static final int VALUE_BYTES = 500;
@@ -29,7 +29,11 @@ public final class Series implements StateMachine {
 
     @Override
     public Bytes apply(Command command) {
-        keys(command.bytes()).forEach(key -> state.put(Bytes.utf8(key), value(key)));
+        if (command.bytes().toUtf8().startsWith("note=")) {
+            state.put(Bytes.utf8("note"), command.bytes());
+        } else {
+            keys(command.bytes()).forEach(key -> state.put(Bytes.utf8(key), value(key)));
+        }
         return Bytes.EMPTY;
     }
 

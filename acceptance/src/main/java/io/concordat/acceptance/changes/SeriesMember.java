@@ -19,7 +19,10 @@ public final class SeriesMember {
 
     private SeriesMember() {}
 
-    /** Takes the node's directory, and tasks: {@code fill:NAME:COUNT}, {@code check:NAME:COUNT}, {@code load:NAME}. */
+    /**
+     * Takes the node's directory, and tasks: {@code fill:NAME:COUNT}, {@code check:NAME:COUNT}, {@code load:NAME},
+     * {@code note:TEXT}.
+     */
     public static void main(String[] args) throws Exception {
         run(new RocksDbStores(Path.of(args[0] + "-stores")).onDisk(GROUP, Series::new), args);
     }
@@ -37,6 +40,8 @@ public final class SeriesMember {
             switch (words[0]) {
                 case "fill" -> write(group, words[1], Integer.parseInt(words[2]), PAGE);
                 case "load" -> write(group, words[1], Integer.MAX_VALUE, 1);
+                case "note" ->
+                    group.submit(Bytes.utf8("note=" + words[1])).join().orThrow();
                 case "check" -> lost += countLost(group, words[1], Integer.parseInt(words[2]));
                 default -> throw new IllegalArgumentException("no task " + task);
             }

@@ -1,196 +1,201 @@
 package io.concordat.cli.cluster;
 
-import io.concordat.bytes.ByteWriter;
-import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.NodeOperations;
+import io.concordat.change.internal.PurgeReport;
 import io.concordat.change.internal.PurgeState;
 import io.concordat.change.internal.Release;
-import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.internal.PlainText;
-import io.concordat.cli.internal.ProgressLine;
-import io.concordat.client.Administration;
 import io.concordat.client.ClusterClient;
 import io.concordat.error.ErrorCode;
-import io.concordat.transport.wire.ClientWire.StatusReply;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets every member of a group rewrite its store without the deleted values.
+ * Lets every member of a group rewrite its store without the deleted values, and drop the entries that hold them.
  *
  * <p>A start returns a store to a checkpoint, so a purge is durable only when all older checkpoints are gone. A member
  * forgets its purge whenever it opens the store. So the last step is to ask again: a member that has nothing to do has
  * written its snapshots from the purged store, whatever has happened before.
  */
 final class GroupPurge {
-    private static final long POLL_NANOS = 100_000_000;
-
     /** A member may restart for ever. */
     private static final int MOST_ROUNDS = 3;
 
     /** How long a busy member, or one that has just served a backup, keeps a replaced snapshot. */
     private static final Duration REMOVAL = Duration.ofMinutes(1);
 
-    /** A member closes the connection on a request that its release lacks. */
-    private static final Pattern WITHOUT_PURGE = Pattern.compile("0\\.(\\d|10|11)(\\..*)?");
+    /** Members tell each other once a second how far they are, and keep their logs until they have heard it. */
+    private static final Duration REPORTS = Duration.ofSeconds(2);
 
-    private static final Pattern WITHOUT_CHECK = Pattern.compile("0\\.12(\\..*)?");
+    private static final String PAGE = "docs/operate/disks.md#erase-a-deleted-value";
 
     private final ClusterClient client;
     private final long index;
-    private final Duration timeout;
-    private final Object rewriting;
+    private final PurgeWait wait;
     private final Consumer<String> warnings;
     private final Set<Integer> failed = new TreeSet<>();
 
     /** The members that have rewritten their stores since the last snapshots. */
     private final Set<Integer> rewritten = new TreeSet<>();
 
-    /**
-     * Purges what was deleted up to {@code index}. All groups share the lock {@code rewriting}: only one store is
-     * rewritten at a time, so that a quorum keeps its speed and a volume needs room for one copy.
-     */
-    GroupPurge(ClusterClient client, long index, Duration timeout, Object rewriting, Consumer<String> warnings) {
+    /** The warnings that further snapshots may make needless, by member. */
+    private final Map<Integer, String> unfinished = new TreeMap<>();
+
+    /** Purges what was deleted up to {@code index}. */
+    GroupPurge(ClusterClient client, long index, PurgeWait wait, Consumer<String> warnings) {
         this.client = client;
         this.index = index;
-        this.timeout = timeout;
-        this.rewriting = rewriting;
+        this.wait = wait;
         this.warnings = warnings;
     }
 
     /** Every voter must purge; read replicas may fail. Returns the last result of {@code replaceSnapshots}. */
     <T> T run(Supplier<T> replaceSnapshots) {
         purge();
-        T saved;
-        int rounds = 0;
-        do {
-            saved = replaceSnapshots.get();
+        for (int round = 1; ; round++) {
+            T saved = replaceSnapshots.get();
             rewritten.clear();
-            check();
-        } while (!rewritten.isEmpty() && ++rounds < MOST_ROUNDS);
-        rewritten.forEach(node -> warn(node, "it has restarted or fetched the state again during the purge"));
-        return saved;
-    }
-
-    private void purge() {
-        synchronized (rewriting) {
-            var answers = ClusterStatus.withoutHashes(client, client.allMembers(), timeout)
-                    .answers();
-            answers.forEach((node, answer) -> requireRelease(node, answer.status()));
-            answers.forEach((node, answer) -> {
-                try {
-                    StatusReply status = require(answer.status(), answer.error());
-                    if (await(node, status, NodeOperations.PURGE) == PurgeState.UNSUPPORTED) {
-                        warnings.accept(store(status) + " is not a RocksDbStore, so your program must purge it.");
-                    }
-                } catch (CommandFailed e) {
-                    if (client.nodes().contains(node)) {
-                        throw CommandFailed.of(e.code(), notPurged(node, e.getMessage()));
-                    }
-                    warn(node, e.getMessage());
-                }
-            });
+            unfinished.clear();
+            long removalBy = wait.clock.getAsLong() + REMOVAL.plus(wait.timeout).toNanos();
+            forEachMember(member -> check(member, removalBy), this::warn);
+            if (unfinished.isEmpty() || round == MOST_ROUNDS) {
+                unfinished.values().forEach(warnings);
+                return saved;
+            }
+            if (rewritten.isEmpty()) {
+                wait.pause(REPORTS);
+            }
         }
     }
 
-    private void check() {
-        long deadline = System.nanoTime() + REMOVAL.plus(timeout).toNanos();
-        ClusterStatus.withoutHashes(client, client.allMembers(), timeout)
+    /** Erases the entries that were dropped. All groups share the files of the log, so call it once, after them all. */
+    static void purgeLogs(ClusterClient client, PurgeWait wait, Consumer<String> warnings) {
+        long id = new SecureRandom().nextLong();
+        GroupPurge purge = new GroupPurge(client, 0, wait, warnings);
+        purge.forEachMember(
+                member -> {
+                    if (member.has(14)) {
+                        wait.await(
+                                member.node,
+                                "the log",
+                                member.of(NodeOperations.PURGE_LOG, id),
+                                wait.clock.getAsLong());
+                    } else {
+                        warnings.accept(
+                                "node " + member.node + " needs release 0.14 to purge the files of its log. With"
+                                        + " segments, or with over 8 MiB of log, it may keep deleted values there.");
+                    }
+                },
+                (node, e) -> warnings.accept(correctAndRepeat(notPurged("the log of node " + node, e.getMessage()))));
+    }
+
+    private void purge() {
+        synchronized (wait) {
+            ClusterStatus.withoutHashes(client, client.allMembers(), wait.timeout)
+                    .reachableNodes()
+                    .filter(status -> !Release.isAtLeast(status.getRelease(), 0, 12))
+                    .forEach(old -> {
+                        throw CommandFailed.usage(
+                                "node " + old.getNode() + " runs a release that has no --purge; nothing was purged",
+                                "release 0.12 or later on all members");
+                    });
+            forEachMember(
+                    member -> {
+                        if (await(member, NodeOperations.PURGE, wait.clock.getAsLong()) == PurgeState.UNSUPPORTED) {
+                            warnings.accept("the store of " + member.group()
+                                    + " is not a RocksDbStore, so your program must purge it.");
+                        }
+                    },
+                    (node, e) -> {
+                        if (client.nodes().contains(node)) {
+                            throw CommandFailed.of(e.code(), notPurged("node " + node, e.getMessage()));
+                        }
+                        warn(node, e);
+                    });
+        }
+    }
+
+    private void check(PurgeSteps member, long removalBy) {
+        int node = member.node;
+        PurgeState state = await(member, NodeOperations.PURGE_CHECK, removalBy);
+        String keeps = "node " + node + " keeps an older checkpoint or snapshot of " + member.group()
+                + ", which may hold deleted values. ";
+        if (rewritten.contains(node)) {
+            unfinished.put(
+                    node,
+                    correctAndRepeat(
+                            notPurged("node " + node, "it has restarted or fetched the state again during the purge")));
+            return;
+        }
+        if (state == PurgeState.OLD_SNAPSHOT) {
+            warnings.accept(keeps + "Repeat the command when no backup runs and all members are ready.");
+        } else if (state == PurgeState.KEPT_CHECKPOINT) {
+            warnings.accept(keeps + "It belongs to another log, or a repair has set it aside: see " + PAGE);
+        }
+        if (member.status.getFirstIndex() <= index) {
+            unfinished.put(
+                    node,
+                    "node " + node + " keeps older entries of " + member.group() + ", from index "
+                            + member.status.getFirstIndex() + " on, for a member that is away or behind. They may hold"
+                            + " deleted values. Repeat the command when all members are ready.");
+        }
+    }
+
+    /** After a rewrite, older snapshots go only with further ones, so it does not wait for that. */
+    private PurgeState await(PurgeSteps member, int operation, long removalBy) {
+        Supplier<PurgeReport> step = member.of(operation, index);
+        return wait.await(
+                member.node,
+                member.group(),
+                () -> {
+                    PurgeReport report = step.get();
+                    if (report.state() == PurgeState.RUNNING) {
+                        rewritten.add(member.node);
+                    }
+                    boolean inVain = report.state() == PurgeState.OLD_SNAPSHOT && rewritten.contains(member.node);
+                    return inVain ? PurgeReport.of(PurgeState.DONE) : report;
+                },
+                removalBy);
+    }
+
+    /** Leaves out the members that were already reported. */
+    private void forEachMember(Consumer<PurgeSteps> task, BiConsumer<Integer, CommandFailed> onFailure) {
+        ClusterStatus.withoutHashes(client, client.allMembers(), wait.timeout)
                 .answers()
                 .forEach((node, answer) -> {
                     try {
-                        if (!failed.contains(node)) {
-                            check(node, require(answer.status(), answer.error()), deadline);
+                        if (failed.contains(node)) {
+                            return;
                         }
+                        if (answer.status() == null) {
+                            throw CommandFailed.of(ErrorCode.NO_QUORUM.name(), answer.error());
+                        }
+                        task.accept(new PurgeSteps(client, node, answer.status(), wait.timeout));
                     } catch (CommandFailed e) {
-                        warn(node, e.getMessage());
+                        onFailure.accept(node, e);
                     }
                 });
     }
 
-    private void check(int node, StatusReply status, long deadline) {
-        int operation = runs(WITHOUT_CHECK, status) ? NodeOperations.PURGE : NodeOperations.PURGE_CHECK;
-        PurgeState state = await(node, status, operation);
-        while (state == PurgeState.OLD_SNAPSHOT && !rewritten.contains(node) && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(POLL_NANOS);
-            state = await(node, status, operation);
-        }
-        if (rewritten.contains(node)) {
-            return;
-        }
-        String keeps =
-                "node " + node + " keeps an older checkpoint of " + store(status) + ", which may hold deleted values. ";
-        if (state == PurgeState.OLD_SNAPSHOT) {
-            warnings.accept(keeps + "Repeat the command when no backup runs and all members are ready.");
-        } else if (state == PurgeState.KEPT_CHECKPOINT) {
-            warnings.accept(keeps + "It lies beyond the member's log, or a repair has set it aside:"
-                    + " see docs/operate/disks.md#erase-a-deleted-value");
-        }
-    }
-
-    private void warn(int node, @Nullable String why) {
+    private void warn(int node, CommandFailed why) {
         failed.add(node);
-        warnings.accept(PlainText.line(notPurged(node, why)) + ". Correct that, and repeat the command.");
+        warnings.accept(correctAndRepeat(notPurged("node " + node, why.getMessage())));
     }
 
-    private static String notPurged(int node, @Nullable String why) {
-        return "node " + node + " was not purged, so it may keep deleted values: " + why;
+    private static String correctAndRepeat(String failure) {
+        return PlainText.line(failure) + ". Correct that, and repeat the command.";
     }
 
-    private static String store(StatusReply status) {
-        return "the store of group " + PlainText.line(status.getGroup());
-    }
-
-    private static StatusReply require(@Nullable StatusReply status, String error) {
-        if (status == null) {
-            throw CommandFailed.of(ErrorCode.NO_QUORUM.name(), error);
-        }
-        return status;
-    }
-
-    private static boolean runs(Pattern release, StatusReply status) {
-        return release.matcher(Release.of(status.getRelease(), status.getChanges()))
-                .matches();
-    }
-
-    private static void requireRelease(int node, @Nullable StatusReply status) {
-        if (status != null && runs(WITHOUT_PURGE, status)) {
-            throw CommandFailed.usage(
-                    "node " + node + " runs a release that has no --purge; nothing was purged",
-                    "release 0.12 or later on all members");
-        }
-    }
-
-    /** The timeout limits each answer and the wait for a member that is behind, but not the purge. */
-    private PurgeState await(int node, StatusReply status, int operation) {
-        Bytes question = new ByteWriter(12).u32(client.group()).u64(index).toBytes();
-        Administration nodes = Administration.through(client);
-        synchronized (rewriting) {
-            try (ProgressLine progress = new ProgressLine()) {
-                long lastWork = System.nanoTime();
-                while (true) {
-                    PurgeState state = PurgeState.decode(
-                                    ClientOptions.await(nodes.operation(node, operation, question, timeout), timeout))
-                            .orElseThrow(() -> CommandFailed.of(ErrorCode.MALFORMED.name(), "its answer is unknown"));
-                    if (state == PurgeState.RUNNING) {
-                        progress.show("node " + node + " purges " + store(status));
-                        rewritten.add(node);
-                        lastWork = System.nanoTime();
-                    } else if (state != PurgeState.BEHIND) {
-                        return state;
-                    } else if (System.nanoTime() - lastWork >= timeout.toNanos()) {
-                        throw CommandFailed.of(ErrorCode.NOT_READY.name(), "it has not caught up with the others");
-                    }
-                    LockSupport.parkNanos(POLL_NANOS);
-                }
-            }
-        }
+    private static String notPurged(String what, @Nullable String why) {
+        return what + " was not purged, so it may keep deleted values: " + why;
     }
 }

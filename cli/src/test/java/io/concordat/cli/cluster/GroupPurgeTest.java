@@ -13,7 +13,6 @@ import io.concordat.files.ClusterFile;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.PortAllocator;
 import io.concordat.remote.ClusterConnection;
-import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +42,7 @@ class GroupPurgeTest {
     private Node node;
     private boolean onDisk;
     private int moment;
+    private String logStore = "rocksdb";
 
     private void deleteAValueThatASnapshotHolds(boolean inStore) throws IOException {
         onDisk = inStore;
@@ -83,12 +84,12 @@ class GroupPurgeTest {
         deleteAValueThatASnapshotHolds(true);
         assertThat(purge(at -> at % 2 == 0)).singleElement().asString().contains("node 1 was not purged", "restarted");
 
-        assertThat(operator("snapshot save --purge").err()).isEmpty();
+        assertThat(operator("snapshot save --purge").err()).doesNotContain("WARNING");
         eventually("the value is erased", () -> !stateMayHaveTheSecret());
     }
 
     @Test
-    void aCheckpointBeyondTheLogIsReportedUntilItIsDeleted() throws IOException {
+    void theCheckpointsOfAnotherLogAreReportedUntilTheyAreGivenUp() throws IOException {
         deleteAValueThatASnapshotHolds(true);
         node.close();
         Path newest = Volume.list(home.resolve("node-1/data/stores/notes/checkpoints"))
@@ -100,26 +101,39 @@ class GroupPurgeTest {
         }
         start();
 
-        assertThat(operator("snapshot save --purge").err()).contains("node 1 keeps an older checkpoint", "beyond");
+        assertThat(operator("snapshot save --purge").err()).contains("node 1 keeps an older checkpoint", "another log");
         assertThat(stateMayHaveTheSecret()).isTrue();
 
         node.close();
-        DurableFiles.deleteTree(kept);
+        Files.delete(home.resolve("node-1/data/snapshots/1/other-log"));
         start();
-        assertThat(operator("snapshot save --purge").err()).isEmpty();
+        assertThat(operator("snapshot save --purge").err()).doesNotContain("WARNING");
         eventually("the value is erased", () -> !stateMayHaveTheSecret());
+    }
+
+    @Test
+    void noFileOfALogInSegmentsKeepsTheValue() throws IOException {
+        logStore = "segments";
+        deleteAValueThatASnapshotHolds(false);
+        // The session's last reply is the deleted text.
+        NoteBook.write(node, "other=kept");
+
+        assertThat(operator("snapshot save --purge").err()).doesNotContain("WARNING");
+
+        assertThat(mayHaveTheSecret("node-1/data")).isFalse();
     }
 
     /** Returns the warnings. Each round has two moments, one before each snapshot. */
     private List<String> purge(IntPredicate restartsAt) {
         List<String> warnings = new ArrayList<>();
+        PurgeWait wait = new PurgeWait(Duration.ofMinutes(1), System::nanoTime, LockSupport::parkNanos, line -> {});
         long index = (Long) operator("status").object().get("appliedIndex");
         try (ClusterConnection admin = ClusterConnection.open(
                 home,
                 ClusterFile.read(home.resolve(ClusterFile.NAME)),
                 ClientFile.read(home.resolve(ClientFile.ADMIN)),
                 "notes")) {
-            new GroupPurge(admin.client(), index, Duration.ofMinutes(1), this, warnings::add).run(() -> {
+            new GroupPurge(admin.client(), index, wait, warnings::add).run(() -> {
                 for (int step = 0; step < 2; step++) {
                     if (restartsAt.test(moment++)) {
                         restart();
@@ -151,6 +165,7 @@ class GroupPurgeTest {
         try {
             node = Concordat.node(home.resolve("node-1"))
                     .set("client.timeout", "60s")
+                    .set("log.store", logStore)
                     .host("notes", onDisk ? Concordat.onDisk(NoteBook::new) : NoteBook::new)
                     .start();
         } catch (StartRefused e) {
@@ -166,8 +181,12 @@ class GroupPurgeTest {
     }
 
     private boolean stateMayHaveTheSecret() {
+        return mayHaveTheSecret(onDisk ? "node-1/data/stores" : "node-1/data/snapshots");
+    }
+
+    private boolean mayHaveTheSecret(String folder) {
         try {
-            for (Path file : Volume.walk(home.resolve(onDisk ? "node-1/data/stores" : "node-1/data/snapshots"))) {
+            for (Path file : Volume.walk(home.resolve(folder))) {
                 if (Files.isRegularFile(file)
                         && Files.readString(file, StandardCharsets.ISO_8859_1).contains(SECRET)) {
                     return true;

@@ -15,7 +15,7 @@ public enum PurgeState {
     UNSUPPORTED,
     /** Only for a check: a snapshot from before the purge has not been removed yet. */
     OLD_SNAPSHOT,
-    /** Only for a check: the store keeps a checkpoint from before the purge, which no snapshot replaces. */
+    /** Only for a check: a checkpoint or a state from before the purge remains, which no snapshot replaces. */
     KEPT_CHECKPOINT;
 
     public Bytes encode() {

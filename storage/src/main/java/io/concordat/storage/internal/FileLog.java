@@ -1,10 +1,11 @@
 package io.concordat.storage.internal;
 
 import io.concordat.engine.disk.KeyValueStore;
+import io.concordat.engine.internal.log.PurgeableLog;
 import java.util.Optional;
 
 /** A store whose files are in the folder {@code log} of a data directory. */
-public interface FileLog extends KeyValueStore {
+public interface FileLog extends KeyValueStore, PurgeableLog {
     /** Why the store takes no more writes, even if only its work in the background has failed. Thread-safe. */
     Optional<String> failure();
 

@@ -9,7 +9,10 @@ import io.concordat.engine.internal.log.LogSizes;
 import io.concordat.engine.internal.snapshot.SnapshotServer;
 import io.concordat.runtime.internal.LargeStates;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * Keeps the entries of ended epochs for members that would otherwise fetch a large store. Only their deletion is
@@ -44,6 +47,9 @@ public final class KeptEpochs {
 
     /** The index after which the log begins, according to its mark. */
     private volatile long logAfter;
+
+    /** The first index of each deletion that has not been written yet. A purge must not take it for done. */
+    private final NavigableSet<Long> beingDeleted = new ConcurrentSkipListSet<>();
 
     private long neededAfter;
 
@@ -99,7 +105,8 @@ public final class KeptEpochs {
 
     /** The first kept entry; {@link Long#MAX_VALUE} for none. Any thread. */
     public long firstIndex() {
-        return holdsAny() ? heldAfter + 1 : NONE;
+        long first = holdsAny() ? heldAfter + 1 : NONE;
+        return Math.min(first, Objects.requireNonNullElse(beingDeleted.ceiling(0L), NONE));
     }
 
     /** The index after which a member in an ended epoch needs all entries; {@link Long#MAX_VALUE} for none. */
@@ -138,7 +145,9 @@ public final class KeptEpochs {
                 ? logAfter
                 : entered.boundary(entered.epochAt(neededAfter + 1)).index();
         if (upTo > heldAfter) {
-            parts.node.writer().discard(parts.log, upTo);
+            long first = heldAfter + 1;
+            beingDeleted.add(first);
+            parts.node.writer().discard(parts.log, upTo, () -> beingDeleted.remove(first));
             deleted(upTo);
         }
     }

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.host;
 
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.PurgeReport;
 import io.concordat.change.internal.PurgeState;
 import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.replica.Replica;
@@ -21,36 +22,46 @@ record PurgeRequest(int group, long index) {
     }
 
     /** Begins the purge if it is needed. Throws the failure of one that has ended. */
-    PurgeState advance(HostedGroups groups, boolean check) throws IOException {
+    PurgeReport advance(HostedGroups groups, boolean check) throws IOException {
         GroupHost host = groups.get(group);
         Replica replica = host == null ? null : host.current.get();
         if (host == null || replica == null) {
-            return PurgeState.BEHIND;
+            return PurgeReport.of(PurgeState.BEHIND);
         }
         long applied = replica.applier.applied();
         if (applied < index) {
-            return PurgeState.BEHIND;
+            return PurgeReport.of(PurgeState.BEHIND);
         }
-        if (!host.parts.snapshots.store.purge(index, applied)) {
-            return PurgeState.RUNNING;
+        SnapshotStore snapshots = host.parts.snapshots.store;
+        if (!snapshots.purge(index, applied)) {
+            return new PurgeReport(PurgeState.RUNNING, "writes or fetches a snapshot", snapshots.draftProgress());
         }
-        StoreCheckpoints checkpoints = host.parts.snapshots.store.checkpoints();
+        StoreCheckpoints checkpoints = snapshots.checkpoints();
         StoreState store = checkpoints.keyed();
         if (store == null) {
-            return checkpoints.inUse() ? PurgeState.UNSUPPORTED : PurgeState.DONE;
+            return PurgeReport.of(
+                    checkpoints.inUse() ? PurgeState.UNSUPPORTED : check ? ofHeap(snapshots) : PurgeState.DONE);
         }
         long reserve = groups.node().setup().disk().reserveBytes();
         StorePurge purge = store.purges();
         if (!purge.reach(index, applied, reserve)) {
-            return PurgeState.RUNNING;
+            return new PurgeReport(PurgeState.RUNNING, "rewrites its store", store.purgeProgress());
         }
         // Read before the checkpoints, so that one that is removed with its snapshot meanwhile is not taken for kept.
-        Set<String> ofSnapshots = checkpointsOf(host.parts.snapshots.store);
+        Set<String> ofSnapshots = checkpointsOf(snapshots);
         Set<String> unpurged = purge.unpurged(checkpoints.withData());
         if (!check || unpurged.isEmpty()) {
-            return PurgeState.DONE;
+            return PurgeReport.of(check ? ofHeap(snapshots) : PurgeState.DONE);
         }
-        return ofSnapshots.containsAll(unpurged) ? PurgeState.OLD_SNAPSHOT : PurgeState.KEPT_CHECKPOINT;
+        return PurgeReport.of(ofSnapshots.containsAll(unpurged) ? PurgeState.OLD_SNAPSHOT : PurgeState.KEPT_CHECKPOINT);
+    }
+
+    /** Whether chunks from before the purge remain. */
+    private PurgeState ofHeap(SnapshotStore snapshots) {
+        if (snapshots.manifests().stream().anyMatch(each -> each.index() < index)) {
+            return PurgeState.OLD_SNAPSHOT;
+        }
+        return snapshots.asideFile() == null ? PurgeState.DONE : PurgeState.KEPT_CHECKPOINT;
     }
 
     private static Set<String> checkpointsOf(SnapshotStore snapshots) {

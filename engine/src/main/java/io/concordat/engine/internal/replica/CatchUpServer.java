@@ -76,6 +76,11 @@ public final class CatchUpServer {
         send(from, after, served);
     }
 
+    /** A learner asks one voter at a time, so the others learn only from its fingerprints how far it is. */
+    public void reported(int from, long executed) {
+        needs.computeIfPresent(from, (same, need) -> new Need(Math.max(need.after(), executed), need.at()));
+    }
+
     private static boolean isLearner(int node, Served served) {
         return served.context()
                 .history()

@@ -171,6 +171,7 @@ final class StatusReporter {
         }
         context.parts().storeSpace.spareBytes().ifPresent(reply::setStoreSpareBytes);
         return reply.setNode(context.self())
+                .setSnapshotUnderWay(context.store().hasDrafts())
                 .setGroup(context.group().name())
                 .setProtocol(context.setup().protocol().name())
                 .setSnapshotIndex(snapshots.snapshotIndex())

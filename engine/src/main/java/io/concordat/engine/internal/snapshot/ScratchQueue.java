@@ -36,6 +36,7 @@ public final class ScratchQueue {
     public synchronized void add(Bytes content) throws IOException {
         if (!closed) {
             held = held == null ? store.draft() : held;
+            held.advanced();
             pieces.add(new Piece(files.file(added), content.length(), Hash.of(content)));
             files.put(added++, content);
         }

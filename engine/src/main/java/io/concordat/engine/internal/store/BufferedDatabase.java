@@ -167,6 +167,11 @@ final class BufferedDatabase {
         return database.spareBytes();
     }
 
+    /** As {@link #spareBytes}. */
+    long purgeProgress() throws IOException {
+        return database.purgeProgress();
+    }
+
     /** Any thread. A failure here does not reach the latch. */
     long estimateBytes(KeyRange range) {
         try {

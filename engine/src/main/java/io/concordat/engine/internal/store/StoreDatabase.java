@@ -20,6 +20,11 @@ public interface StoreDatabase extends EntrySource {
         return CompletableFuture.completedFuture(true);
     }
 
+    /** A number that changes while a purge advances. May block. Thread-safe. */
+    default long purgeProgress() throws IOException {
+        return 0;
+    }
+
     /** The free space on its volume, less what its own upkeep may need. May block. Thread-safe. */
     default long spareBytes() throws IOException {
         return Long.MAX_VALUE;

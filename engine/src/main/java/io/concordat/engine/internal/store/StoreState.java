@@ -259,6 +259,11 @@ public final class StoreState implements BatchedState, MoveTarget {
         return database.spareBytes();
     }
 
+    /** See {@link StoreDatabase#purgeProgress}. */
+    public long purgeProgress() throws IOException {
+        return database.purgeProgress();
+    }
+
     /** Those of the present database. */
     public StorePurge purges() {
         return database.purge;

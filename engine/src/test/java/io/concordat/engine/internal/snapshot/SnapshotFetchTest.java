@@ -92,6 +92,7 @@ class SnapshotFetchTest {
         private final Map<Integer, SnapshotServer> servers = new TreeMap<>();
         private final Function<Context, SnapshotFetch> start;
         private @Nullable SnapshotFetch fetch;
+        private SnapshotStore store;
         private long now;
         private long rate = 1L << 40;
         private int pieces;
@@ -108,7 +109,10 @@ class SnapshotFetchTest {
         }
 
         Attempt(SnapshotFolder disk, SnapshotId id, Integer... from) {
-            start = context -> new SnapshotFetch(context, withStore(disk, myStore, 1), id, List.of(from), this::ended);
+            start = context -> {
+                store = withStore(disk, myStore, 1);
+                return new SnapshotFetch(context, store, id, List.of(from), this::ended);
+            };
         }
 
         Attempt run() {
@@ -215,6 +219,7 @@ class SnapshotFetchTest {
         }
 
         private void ended(Event event) {
+            assertThat(store.hasDrafts()).as("a draft is open after %s", event).isFalse();
             if (event instanceof Event.SnapshotReady ready) {
                 complete = ready.mark();
             } else if (event instanceof Event.SnapshotFailed failed) {
@@ -270,6 +275,36 @@ class SnapshotFetchTest {
         assertThat(myStore.saved).hasSize(2);
         assertThat(myStore.saved.lastEntry().getValue().equals(content)).isTrue();
         assertThat(mine.list()).noneMatch(file -> file.startsWith("incoming"));
+    }
+
+    @Test
+    void aSnapshotThatIsHereAlreadyEndsItsTransferAtOnce() {
+        new Attempt(wanted.id(), 2).run();
+
+        Attempt again = new Attempt(wanted.id(), 2).run();
+
+        assertThat(again.complete).isEqualTo(wanted.mark());
+        assertThat(again.pieces).isZero();
+    }
+
+    @Test
+    void aPinEndsWhenItsMemberHasCaughtUpButNotDuringARepair() {
+        SnapshotServer server = new SnapshotServer(
+                sources.get(2).store, Runnable::run, new Attempt(wanted.id()), (to, answer) -> {}, node -> null);
+        server.reported(3, 70, 50);
+        server.reported(4, 70, 50);
+        server.disconnected(4);
+        for (int member : List.of(1, 3, 4)) {
+            server.piece(member, 50, wanted.id().manifest(), 0);
+        }
+
+        assertThat(server.reported(1, 55, 60))
+                .as("it needs the log before the newest snapshot")
+                .isFalse();
+        assertThat(server.reported(1, 60, 60)).isTrue();
+        assertThat(server.reported(4, 60, 60)).isTrue();
+        assertThat(server.reported(3, 80, 60)).isFalse();
+        assertThat(server.pinned()).containsExactly(wanted.id());
     }
 
     @Test

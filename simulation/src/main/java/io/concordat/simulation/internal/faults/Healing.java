@@ -244,6 +244,13 @@ public final class Healing {
                 "replicas-equal",
                 () -> all(indexes, Math.max(0, indexes[0]), clients.get(0)::compareState),
                 () -> "states at " + Arrays.toString(indexes) + "; " + describe());
+        // A draft that stays open blocks every purge of its member.
+        nodes().forEach(node -> await(
+                "drafts-end",
+                () -> node.host()
+                        .filter(host -> host.metrics(group).getSnapshotUnderWay())
+                        .isEmpty(),
+                () -> "node " + node.number + " still has the draft of a snapshot open; " + describe()));
     }
 
     /** Each of these clients gets a new write, or a new read, answered. */

@@ -1,5 +1,7 @@
 package io.concordat.storage.internal.segments;
 
+import io.concordat.runtime.internal.PortableFiles;
+import io.concordat.storage.DurableFiles;
 import io.concordat.storage.internal.segments.SegmentLog.Copy;
 import io.concordat.storage.internal.segments.SegmentLog.End;
 import java.io.IOException;
@@ -52,15 +54,34 @@ final class SegmentCleaner {
         if (old.isEmpty()) {
             return false;
         }
-        Segment first = segments.get(old.size());
-        copyRecordsOf(old);
-        requireNoRecordBefore(first);
-        settle(first.number, first.firstWrite);
-        records.release(old);
+        giveUp(old, segments.get(old.size()));
         for (Segment segment : old) {
             spares.reuseOrDelete(segment.path);
         }
         return true;
+    }
+
+    /** Deletes the oldest segment whatever it holds, if its number is lower than {@code before}. Returns whether it did. */
+    boolean eraseOldest(int before) throws IOException {
+        List<Segment> segments = records.segments();
+        Segment oldest = segments.get(0);
+        if (oldest.number >= before) {
+            return false;
+        }
+        if (!spares.hasRoomToCopy(Files.size(oldest.path))) {
+            throw new IOException("there is no room to copy " + oldest.path);
+        }
+        giveUp(List.of(oldest), segments.get(1));
+        PortableFiles.delete(oldest.path);
+        DurableFiles.sync(folder);
+        return true;
+    }
+
+    private void giveUp(List<Segment> old, Segment first) throws IOException {
+        copyRecordsOf(old);
+        requireNoRecordBefore(first);
+        settle(first.number, first.firstWrite);
+        records.release(old);
     }
 
     /** Freeing cannot be undone, and a record that was left behind may be a vote or an acknowledged entry. */

@@ -22,6 +22,7 @@ final class SegmentLog implements Closeable {
     private final WriteMode mode;
     private volatile int syncedBefore;
     private @Nullable Segment head;
+    private boolean closesHead;
     private int end;
     private long nextWrite;
     private boolean closed;
@@ -82,6 +83,12 @@ final class SegmentLog implements Closeable {
         }
     }
 
+    /** Continues in the next segment, with an empty write, because a segment counts only once it has a frame. */
+    synchronized End beginSegment() throws IOException {
+        closesHead = true;
+        return append(List.of());
+    }
+
     /** Appends the copies whose records were neither replaced nor deleted since they were read. */
     synchronized void appendCopies(List<Copy> copies) throws IOException {
         List<Operation> current = copies.stream()
@@ -120,7 +127,7 @@ final class SegmentLog implements Closeable {
     }
 
     private Segment segmentFor(int frameBytes) throws IOException {
-        if (head != null && (long) end + frameBytes <= segmentBytes) {
+        if (head != null && !closesHead && (long) end + frameBytes <= segmentBytes) {
             return head;
         }
         Segment next = folder.take();
@@ -128,6 +135,7 @@ final class SegmentLog implements Closeable {
         appender.continueAt(next, 0);
         records.add(next);
         head = next;
+        closesHead = false;
         end = 0;
         return next;
     }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +110,19 @@ public final class SegmentStore implements FileLog {
     @Override
     public void reclaim(Runnable settled) {
         upkeep.request(settled);
+    }
+
+    @Override
+    public CompletableFuture<?> purge() {
+        return upkeep.purge();
+    }
+
+    @Override
+    public long purgeProgress() {
+        return records.segments().stream()
+                .findFirst()
+                .map(first -> first.number)
+                .orElse(0);
     }
 
     @Override

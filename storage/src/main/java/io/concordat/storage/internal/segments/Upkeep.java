@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +60,35 @@ final class Upkeep {
         passAfter(Duration.ZERO);
     }
 
+    /** As {@link io.concordat.engine.internal.log.PurgeableLog#purge}. */
+    CompletableFuture<?> purge() {
+        CompletableFuture<Boolean> purged = new CompletableFuture<>();
+        after(Duration.ZERO, () -> {
+            try {
+                // A reused file keeps its old content behind the new frames, so the log continues in a fresh one.
+                spares.keep(0);
+                spares.prepare();
+                int fresh = log.beginSegment().segment();
+                while (cleaner.eraseOldest(fresh)) {
+                    if (stopped) {
+                        return;
+                    }
+                }
+                purged.complete(true);
+            } catch (IOException e) {
+                purged.completeExceptionally(e);
+                if (endsWriting(e)) {
+                    throw e;
+                }
+            }
+        });
+        return purged;
+    }
+
+    private boolean endsWriting(IOException failure) {
+        return failure instanceof StorageException || !log.healthy();
+    }
+
     private synchronized void passAfter(Duration delay) {
         if (!passDue) {
             passDue = true;
@@ -110,7 +140,7 @@ final class Upkeep {
             task.run();
             return true;
         } catch (IOException e) {
-            if (e instanceof StorageException || !log.healthy()) {
+            if (endsWriting(e)) {
                 throw e;
             }
             if (!failing) {

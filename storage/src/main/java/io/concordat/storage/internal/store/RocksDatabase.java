@@ -312,6 +312,11 @@ final class RocksDatabase implements StoreDatabase {
         return compactor.startPurge(reserve);
     }
 
+    @Override
+    public long purgeProgress() throws IOException {
+        return compactor.progress();
+    }
+
     void purge(Duration waitForViews) throws IOException {
         compactor.purge(waitForViews);
     }

@@ -2,6 +2,7 @@ package io.concordat.storage.internal.store;
 
 import io.concordat.api.KeyRange;
 import io.concordat.error.internal.Advice;
+import io.concordat.storage.internal.FolderSize;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.FileStore;
@@ -143,6 +144,11 @@ final class StoreCompactor {
                     }
                 },
                 THREADS);
+    }
+
+    /** A compaction writes new tables. One that waits for a thread advances with those of the other stores. */
+    long progress() throws IOException {
+        return THREADS.getQueue().isEmpty() ? FolderSize.of(directory) : System.nanoTime();
     }
 
     /** Returns when no live table holds a value that was removed or replaced before the call. */

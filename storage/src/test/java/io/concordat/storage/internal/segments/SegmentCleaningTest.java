@@ -11,12 +11,14 @@ import io.concordat.engine.disk.KeyValueStore.Change;
 import io.concordat.storage.Volume;
 import io.concordat.storage.internal.segments.SegmentLog.Copy;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -100,6 +102,39 @@ class SegmentCleaningTest {
         driven.restart();
         assertThat(files()).isEqualTo(1);
         assertThat(driven.content()).containsOnlyKeys(key(0, 36));
+    }
+
+    @Test
+    void aPurgeErasesDroppedRecordsFromTheCurrentSegmentAndFromReusedFiles() throws IOException {
+        driven.append(1, 1, 3);
+        SortedMap<Bytes, Bytes> idle = driven.content();
+        for (int index = 1; index <= 70; index++) {
+            driven.write(DrivenStore.put(0, index, 970, 'S'));
+            driven.drop(0, index + 1);
+            driven.runBackground();
+        }
+        assertThat(allFiles()).contains("SSSSSSSS");
+
+        driven.disk.freeBytes = 0;
+        CompletableFuture<?> withoutRoom = driven.store.purge();
+        driven.runBackground();
+        assertThatThrownBy(withoutRoom::join).hasMessageContaining("no room");
+
+        driven.disk.freeBytes = Long.MAX_VALUE / 2;
+        CompletableFuture<?> purged = driven.store.purge();
+        driven.runBackground();
+        assertThat(purged).isCompleted();
+        assertThat(allFiles()).doesNotContain("SSSSSSSS");
+        driven.restart();
+        assertThat(driven.content()).isEqualTo(idle);
+    }
+
+    private String allFiles() throws IOException {
+        StringBuilder all = new StringBuilder();
+        for (Path file : Volume.list(driven.folder)) {
+            all.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+        }
+        return all.toString();
     }
 
     @Test

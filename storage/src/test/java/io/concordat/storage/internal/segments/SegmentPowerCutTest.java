@@ -66,6 +66,9 @@ class SegmentPowerCutTest {
                 return withFailed;
             }
             apply(changes, reported);
+            if (random.nextInt(30) == 0) {
+                var unused = driven.store.purge();
+            }
             if (random.nextInt(3) == 0) {
                 driven.runBackground();
             }
