@@ -28,7 +28,7 @@ now() { date +%s%3N; }
 metric() { curl -sf "http://127.0.0.1:$((BASE + 10 * $1 - 8))/metrics" | awk "/^concordat_$2/ { print \$NF }"; }
 # leader GROUP NODE...: sets LEADER
 leader() {
-  for LEADER in "${@:2}"; do [ "$(metric "$LEADER" "leader.*group=\"$1\"")" != 1.0 ] || return 0; done
+  for LEADER in "${@:2}"; do [ "$(metric "$LEADER" "leader[{].*group=\"$1\"")" != 1.0 ] || return 0; done
   return 1
 }
 # has_offset NODE SECONDS
@@ -49,7 +49,7 @@ start_companies() { for company in "${COMPANIES[@]}"; do start "$company" run "$
 
 DIR=$WORK/tender BASE=$(free_base_port)
 compile_driver faults.TenderMember
-java "${DRIVER[@]}" found "$DIR" "$BASE" >&2 || exit 1
+java "${DRIVER[@]}" found "$DIR" "$BASE" 2> "$STATE/founding.log" || exit 1
 start_companies
 for company in a b; do ask "$company" "bid none 1" > /dev/null || exit 1; done
 CLOSE=$(($(date +%s) + 20))
