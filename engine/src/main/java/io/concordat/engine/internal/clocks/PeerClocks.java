@@ -109,8 +109,9 @@ public final class PeerClocks {
                     + ". If the group stands still, correct the clocks, or restart the members with a larger "
                     + LocalOverrides.PREFIX + DateTolerance.KEY + " in node.toml.");
         }
-        if (confirmsLargeOffset(primary, sample)) {
-            report(primary, sample, suspect(primary, sample));
+        Suspect suspect = suspect(primary, sample);
+        if (confirmsLargeOffset(primary, sample) && suspect != Suspect.EITHER) {
+            report(primary, sample, suspect);
         }
     }
 
@@ -157,7 +158,8 @@ public final class PeerClocks {
         Sample before = unconfirmed.get(node);
         long passed = before == null ? 0 : sample.at - before.at;
         if (before != null && passed < CONFIRMING_MILLIS) {
-            return false;
+            // A refused proposal that has confirmed the offset may be decided a moment later.
+            return before.equals(offsets.get(node)) && Math.abs(sample.offset - before.offset) <= LARGE_MILLIS;
         }
         unconfirmed.put(node, sample);
         if (before == null

@@ -107,8 +107,11 @@ class PeerClocksTest {
     @Test
     void aBackupThatRefusesWhatTheOthersDecideBlamesItself() {
         ownError = HOUR;
-        clocks.refused(1, trueDate, TOLERANCE);
-        leads(1, 0, TOLERANCE);
+        for (int batch = 0; batch < 2; batch++) {
+            trueDate += 10_000;
+            clocks.refused(1, trueDate, TOLERANCE);
+            clocks.decided(1, trueDate, TOLERANCE);
+        }
 
         assertThat(warnings).hasSize(2).last().asString().contains("This node's clock seems wrong");
     }
