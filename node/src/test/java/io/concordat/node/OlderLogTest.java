@@ -13,8 +13,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -141,7 +143,11 @@ class OlderLogTest {
     }
 
     private void stopAll() {
-        List.copyOf(cluster.running.keySet()).forEach(cluster::stop);
+        List<CompletableFuture<Void>> stops = cluster.running.values().stream()
+                .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
+                .toList();
+        stops.forEach(CompletableFuture::join);
+        cluster.running.clear();
     }
 
     private long write() {
@@ -173,7 +179,10 @@ class OlderLogTest {
     }
 
     private ConcordatAdmin admin() {
-        return ConcordatAdmin.connect(cluster.directory.resolve("admin.toml"));
+        return ConcordatAdmin.connect(
+                cluster.directory.resolve("admin.toml"),
+                cluster.directory.resolve("cluster.toml"),
+                Duration.ofMinutes(1));
     }
 
     private List<String> conditions() {

@@ -133,7 +133,10 @@ final class FileFolder implements SnapshotFolder {
     private void write(String name, Bytes content, boolean fromReserve) throws IOException {
         mustBeSound();
         if (!(fromReserve ? space.keepsHalfTheReserve(content.length()) : space.hasRoomFor(content.length()))) {
-            throw new IOException("free space is below disk.reserve");
+            throw new IOException(
+                    fromReserve
+                            ? "free space is below half of disk.reserve"
+                            : "free space is below disk.reserve plus a quarter, which snapshots leave free");
         }
         change(() -> fill(name, content));
     }

@@ -11,7 +11,8 @@ import java.util.stream.IntStream;
 
 /**
  * Named series of entries, whose values follow from their keys. A request is {@code NAME FROM TO}. As a command it
- * writes those entries, and as a query it counts those that are intact. The command {@code note=TEXT} replaces one text.
+ * writes those entries, and as a query it counts those that are intact.
+ * The command {@code note=TEXT} replaces one text.
  */
 public final class Series implements StateMachine {
     private static final int VALUE_BYTES = 500;

@@ -23,10 +23,11 @@ final class SheetRows {
     private static final Pattern HASH_IN_RIGHTS = Pattern.compile("[^#\\s]\\S*+ *+\t\\s*+[^#\t][^\t]* #[^\t]*+\t");
     private static final Pattern EMPTY_SECOND_CELL = Pattern.compile("\\S++ *+\t *+\t");
     private static final Pattern FULL_SECOND_CELL = Pattern.compile("\\S++ *+\t *+\\S");
-    private static final Pattern RIGHTS_COLUMN = Pattern.compile("(?i)\"?name\"? *+\t *+\"?rights\\b");
+    private static final Pattern RIGHTS_COLUMN = Pattern.compile("(?i)\"?(?:# *+)?name\"? *+\t *+\"?rights\\b");
 
     private static final Pattern HIDDEN_ROW = Pattern.compile("\"?#\\p{Lu}[^\\p{Ll}\\s]*+\\s++" + RIGHTS);
-    private static final Pattern CUT_PREFIX = Pattern.compile("[^#\\s]\\S*+\\s++[^#\t]*:[^#\\s]*+ ++#\\S");
+    private static final Pattern CUT_PREFIX =
+            Pattern.compile("[^#\\s]\\S*+\\s++[^#\t]*:[^#\\s]*+ ++#(?:\\S|[^\t]*,(?:read|write):)");
     private static final Pattern ODD_LINE_BREAK = Pattern.compile("\\v\\s*+\\S");
 
     private final boolean rightsInSecondCell;
@@ -40,8 +41,8 @@ final class SheetRows {
                 .map(row -> row.chars().filter(c -> c == '\t').count())
                 .distinct()
                 .count();
-        Pattern proof = lengths == 1 ? FULL_SECOND_CELL : RIGHTS_COLUMN;
-        rightsInSecondCell = keys.stream().anyMatch(row -> begins(row, proof));
+        rightsInSecondCell = rows.stream().anyMatch(row -> begins(row, RIGHTS_COLUMN))
+                || (lengths == 1 && keys.stream().anyMatch(row -> begins(row, FULL_SECOND_CELL)));
     }
 
     /** Throws if the row would give a key other rights than the sheet shows. */

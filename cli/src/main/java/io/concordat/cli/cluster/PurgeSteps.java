@@ -32,7 +32,7 @@ final class PurgeSteps {
         this.timeout = timeout;
     }
 
-    /** Whether the member runs release 0.{@code minor} or later. It closes the connection on a request that it lacks. */
+    /** Whether the member runs release 0.{@code minor} or later. An unknown request would close its connection. */
     boolean has(int minor) {
         return Release.isAtLeast(status.getRelease(), 0, minor);
     }

@@ -134,6 +134,7 @@ class ClientTableTest {
                 arguments("\nold\twrite:g:shop #7/\t", "contains ' #'"),
                 arguments("\nold\twrite:g:shop\u00a0# 7\t# note", "contains ' #'"),
                 arguments("NAME\tRIGHTS\nold\t\tall", "RIGHTS cell is empty"),
+                arguments("# NAME\tRIGHTS\tNOTE\nold\t\tall", "RIGHTS cell is empty"),
                 arguments("shop\tnone\tshop.txt\nold\t \tall", "RIGHTS cell is empty"));
     }
 
@@ -152,6 +153,7 @@ class ClientTableTest {
                 arguments("old\tread:g:a # see \"b\n# c \"d", "read:g:a", ""),
                 arguments("old read:g:thread:g:,read:g:x:read:users:", "read:g:thread:g:,read:g:x:read:users:", ""),
                 arguments("old\tread:g:shop #7/", "read:g:shop", "row 1: its last prefix ends"),
+                arguments("old\tread:g: # 5/,read:g:x", "read:g:", "row 1: its last prefix ends"),
                 arguments("#N/A all\nold none", "none", "row 1: it is skipped"),
                 arguments("old none # a\u2028new all", "none", "row 1: its comment goes on"));
     }

@@ -7,7 +7,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.engine.disk.Disk;
-import io.concordat.engine.internal.context.SmallFiles;
+import io.concordat.engine.internal.snapshot.SmallFiles;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

@@ -7,6 +7,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.internal.snapshot.Fingerprint;
+import io.concordat.engine.internal.snapshot.SmallFiles;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;

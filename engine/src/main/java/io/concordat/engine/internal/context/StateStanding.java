@@ -10,6 +10,7 @@ import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.internal.context.Trust.Agreement;
 import io.concordat.engine.internal.context.Trust.Replay;
 import io.concordat.engine.internal.context.Trust.Use;
+import io.concordat.engine.internal.snapshot.SmallFiles;
 import io.concordat.runtime.Invariant;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;

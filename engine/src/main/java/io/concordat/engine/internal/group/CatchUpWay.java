@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The way in which {@link EpochCatchUp} is getting the state of the newest epoch, and how that may change. */
 sealed interface CatchUpWay {
-    CatchUpWay UNDECIDED = new Undecided();
-
     /** Nothing is under way, so the next step chooses. */
     record Undecided() implements CatchUpWay {}
 
@@ -109,6 +107,6 @@ sealed interface CatchUpWay {
                 return both.tail();
             }
         }
-        return equals(part) ? UNDECIDED : this;
+        return equals(part) ? new Undecided() : this;
     }
 }

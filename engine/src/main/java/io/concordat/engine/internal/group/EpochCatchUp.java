@@ -50,7 +50,7 @@ final class EpochCatchUp {
     private final EpochLinks links;
     private final Consumer<Runnable> post;
     private @Nullable EpochHistory goal;
-    private volatile CatchUpWay way = CatchUpWay.UNDECIDED;
+    private volatile CatchUpWay way = new CatchUpWay.Undecided();
     private RollForwardChoice choice;
 
     /** No source had the tail that leads to the goal, so it is not requested again. */
@@ -320,7 +320,7 @@ final class EpochCatchUp {
     void abandon() {
         abandonBase();
         abandonRollForward();
-        way = CatchUpWay.UNDECIDED;
+        way = new CatchUpWay.Undecided();
         choice = new RollForwardChoice(parts);
         tailFailed = false;
         goal = null;

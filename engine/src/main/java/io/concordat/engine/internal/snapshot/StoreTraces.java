@@ -3,7 +3,6 @@ package io.concordat.engine.internal.snapshot;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.disk.SnapshotFolder;
-import io.concordat.engine.internal.context.SmallFiles;
 import io.concordat.engine.internal.store.RunCounter;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;

@@ -99,7 +99,7 @@ public final class EpochFiles {
 
     /**
      * Whether the start has found its epoch only beside {@code cluster.toml}, although {@code data/} had been in use.
-     * The node writes that file last, so another data directory has run here.
+     * The node writes that file last, so it comes from a client, an operator or another data directory.
      */
     public boolean isAheadOfData() {
         return aheadOfData;

@@ -102,8 +102,8 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     public abstract void store(EpochHistory history) throws IOException;
 
     /**
-     * The known epoch comes from another data directory. If that was an older copy, this log can never enter the epoch,
-     * and the operator must be able to take it back. So it is not stored before the log has entered it.
+     * The known epoch does not come from this data directory. If older copies have agreed on it, this log can never
+     * enter it, and the operator must be able to take it back. So it is not stored before the log has entered it.
      */
     final void doubtKnownEpoch() {
         doubtedEpoch = known.epoch();

@@ -61,7 +61,7 @@ final class SegmentCleaner {
         return true;
     }
 
-    /** Deletes the oldest segment whatever it holds, if its number is lower than {@code before}. Returns whether it did. */
+    /** Frees and deletes the oldest segment, if its number is below {@code before}. Returns whether it did. */
     boolean eraseOldest(int before) throws IOException {
         List<Segment> segments = records.segments();
         Segment oldest = segments.get(0);

@@ -1,4 +1,4 @@
-package io.concordat.engine.internal.context;
+package io.concordat.engine.internal.snapshot;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.SnapshotFolder;
