@@ -52,7 +52,13 @@ public record Condition(String group, String code, String message) {
      */
     public static final String OTHER_LOG = "other-log";
 
-    private static final Set<String> WARNINGS = Set.of(OTHER_LOG);
+    /**
+     * A warning: the member has refused its vote because of {@code pbft.date-tolerance}, and has not agreed with the
+     * date of a decided batch since.
+     */
+    public static final String DATE_REFUSED = "date-refused";
+
+    private static final Set<String> WARNINGS = Set.of(OTHER_LOG, DATE_REFUSED);
 
     /** Whether the member is ready despite this condition. An operator should still act. */
     public boolean isWarning() {

@@ -43,7 +43,7 @@ public final class DateTimers {
     /** {@code name} must be the same in every version of the machine. A map or other timers may have the same name. */
     public DateTimers(KeyedState state, String name) {
         this.own = PartScope.DATE_TIMERS.in(state, name);
-        this.timers = new StateTimers(name, own);
+        this.timers = new StateTimers(name + " (dates)", own);
     }
 
     /**
@@ -75,7 +75,15 @@ public final class DateTimers {
             return Long.MAX_VALUE;
         }
         Bytes reading = own.get(READING);
-        return reading == null ? 0 : reading.u64(0) + sleepNanos(reading.u64(Long.BYTES), first);
+        return reading == null
+                ? 0
+                : Math.min(nextLook(reading.u64(0)), reading.u64(0) + sleepNanos(reading.u64(Long.BYTES), first));
+    }
+
+    /** At the same cluster times for all sets of timers, so that they share their entries. */
+    private static long nextLook(long readNanos) {
+        long period = LONGEST_SLEEP_MILLIS * NANOS_PER_MILLI;
+        return (readNanos / period + 1) * period;
     }
 
     /** Never 0, because the engine would then call {@link #expire} again within the same batch. */

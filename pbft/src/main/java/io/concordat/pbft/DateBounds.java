@@ -1,6 +1,7 @@
 package io.concordat.pbft;
 
 import io.concordat.batch.Batch;
+import io.concordat.batch.internal.BatchDate;
 import io.concordat.change.internal.DateTolerance;
 import io.concordat.runtime.internal.ChecksDates.Misdated;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It is measured on arrival and not at the vote, because a proposal may wait long for a busy state machine. An empty
  * batch is no exception: a primary could otherwise answer each due timer with a batch that has no date.
+ *
+ * <p>Without a tolerance, a backup that has a date itself demands only that commands have some date.
  */
 final class DateBounds {
     private final long toleranceMillis;
@@ -41,9 +44,13 @@ final class DateBounds {
     @Nullable
     String validate(int primary, Batch batch) {
         long date = batch.wallMillis();
+        if (toleranceMillis == DateTolerance.OFF) {
+            // date() would throw in a command, which stops every member whose machine cannot undo its writes.
+            boolean undated = !BatchDate.isDate(date) && !batch.bundles().isEmpty() && BatchDate.isDate(wallMillis);
+            return undated ? "its commands have no date" : null;
+        }
         // The date may be any number, so it takes no part in arithmetic.
-        if (toleranceMillis == DateTolerance.OFF
-                || (date >= wallMillis - toleranceMillis && date <= wallMillis + toleranceMillis)) {
+        if (date >= wallMillis - toleranceMillis && date <= wallMillis + toleranceMillis) {
             return null;
         }
         misdated = new Misdated(primary, date);

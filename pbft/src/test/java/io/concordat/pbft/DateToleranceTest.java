@@ -61,6 +61,18 @@ class DateToleranceTest {
     }
 
     @ParameterizedTest
+    @ValueSource(longs = {0, -1, Long.MAX_VALUE})
+    void commandsNeedSomeDateEvenWithoutATolerance(long none) {
+        restartWith(Map.of());
+        group.member(1).wallMillis = none;
+        group.request(1);
+
+        group.pass(4_000);
+
+        assertThat(datesOfCommandsAt(3)).containsExactly(NOON);
+    }
+
+    @ParameterizedTest
     @ValueSource(longs = {NOON - 5_000, NOON + 5_000})
     void aDateAtTheToleranceIsDecided(long date) {
         group.member(1).wallMillis = date;

@@ -7,6 +7,7 @@ import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.StatePoint;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.remote.ClusterConnection;
+import io.concordat.runtime.internal.StatusConditions;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +91,7 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
         answers.forEach((node, answer) -> {
             StatusReply status = answer.status();
             if (status != null) {
-                all.put(node, status.getConditionsMap().keySet());
+                all.put(node, StatusConditions.againstItsVote(status));
             }
         });
         return all;

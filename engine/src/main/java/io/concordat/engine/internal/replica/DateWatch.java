@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.api.Condition;
 import io.concordat.batch.Batch;
 import io.concordat.batch.internal.BatchDate;
 import io.concordat.change.internal.DateTolerance;
@@ -36,6 +37,13 @@ final class DateWatch {
         ChecksDates.Misdated refused = protocol instanceof ChecksDates checking ? checking.misdated() : null;
         if (refused != null) {
             clocks.refused(refused.primary(), refused.wallMillis(), toleranceMillis);
+            // Only a warning, because one malicious primary can cause it at all backups.
+            context.conditions()
+                    .warn(
+                            Condition.DATE_REFUSED,
+                            "it does not vote for the dates of node " + refused.primary()
+                                    + ", which are further from its own clock than " + DateTolerance.KEY
+                                    + ". Compare the members' clocks");
         }
         for (Effect effect : effects) {
             if (effect instanceof Effect.Apply apply && !apply.entries().isEmpty()) {
@@ -46,6 +54,10 @@ final class DateWatch {
 
     /** A learner gets its entries late, and so does a voter that catches up. */
     private void decided(Batch batch, int leader) {
+        long offset = batch.wallMillis() - context.clock().wallMillis();
+        if (toleranceMillis == DateTolerance.OFF || Math.abs(offset) <= toleranceMillis) {
+            context.conditions().warn(Condition.DATE_REFUSED, null);
+        }
         boolean own = leader == context.self();
         if (leader != 0
                 && context.votes()

@@ -194,6 +194,15 @@ class DateTest {
     }
 
     @Test
+    void aDistantTimerReadsTheDateAtTheSameClusterTimesWheneverItWasSet() {
+        idle(Duration.ofMillis(1_234));
+        set("close", NOON.plus(Duration.ofDays(30)), 1);
+        idle(Duration.ofSeconds(7));
+
+        assertThat(machine.nextDeadline()).isEqualTo(10 * SECOND);
+    }
+
+    @Test
     void aTimerWaitsForAClockThatIsSetBack() {
         set("close", NOON.plusSeconds(3), 1);
         idle(Duration.ofSeconds(1));

@@ -89,7 +89,7 @@ record Overview(
         for (MemberReport report : ofGroup) {
             StatusReply status = report.status();
             if (status != null) {
-                conditions.put(report.node(), status.getConditionsMap().keySet());
+                conditions.put(report.node(), StatusConditions.againstItsVote(status));
             }
         }
         return new Redundancy(configuration.roster(), conditions);

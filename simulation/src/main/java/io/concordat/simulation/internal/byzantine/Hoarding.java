@@ -35,7 +35,7 @@ final class Hoarding extends Behaviour {
         if (useless != null) {
             Bundle large = useless.ofInventedSession(
                     Math.min(BYTES_EACH, replica.start.limits().bundleBytes() / 2));
-            Batch batch = Batch.of(replica.executed() + SLOTS_AHEAD + ++proposals, 0, 0, List.of(large));
+            Batch batch = Batch.of(replica.executed() + SLOTS_AHEAD + ++proposals, 0, 1, List.of(large));
             replica.sendAll(replica.signer.proposal(replica.view(), batch));
         }
     }
