@@ -22,7 +22,8 @@ public final class LocalOverrides {
 
     /** For errors that such a setting may have caused. */
     public static final String WAY_OUT = "If a timeout keeps the members from agreeing, restart them with"
-            + " override.raft.election-timeout or override.pbft.request-timeout in node.toml. If they report date-refused, use override.pbft.date-tolerance.";
+            + " override.raft.election-timeout or override.pbft.request-timeout in node.toml."
+            + " If they report date-refused, use override.pbft.date-tolerance.";
 
     private LocalOverrides() {}
 
