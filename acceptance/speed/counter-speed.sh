@@ -27,7 +27,7 @@ measure() {
 
 await_quiet
 yardstick > /dev/null
-new_cluster c --set limits.connections-per-client=256 ${INIT:-} || exit 1
+new_cluster c ${INIT:-} || exit 1
 measure writes 90 64,1024,1 --service counter --payload 256
 measure clients 15 64 --service counter --payload 256 --clients 64 --sessions 64 --timeout 30s
 measure reads 10 64 --service read

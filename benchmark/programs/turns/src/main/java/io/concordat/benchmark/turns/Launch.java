@@ -239,7 +239,8 @@ final class Launch {
         Path cluster = directory.resolve("cluster");
         List<String> init = new ArrayList<>(List.of("init", cluster.toString(), "--base-port=" + port));
         init.add("--host=" + Loopback.HOST);
-        init.add("--set=limits.connections-per-client=" + Math.max(256, connections));
+        // At least what init writes, which older releases did not.
+        init.add("--set=limits.connections-per-client=" + Math.max(768, connections));
         init.addAll(List.of(options));
         finish(program(build, init), "init");
         return cluster;
