@@ -94,7 +94,7 @@ final class CrowdedCluster {
         this.hosting = hosting;
         Map<String, String> all = new TreeMap<>(Map.of(
                 "raft.lease", "false",
-                "snapshot.every-commands", "1000000",
+                "snapshot.every-commands", "200000",
                 "snapshot.trailing-log", "256MiB",
                 "snapshot.transfer-rate", "64MiB",
                 "pbft.checkpoint-interval", "64"));

@@ -11,7 +11,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.CommandLimits;
 import io.concordat.client.ClientSession;
 import io.concordat.config.Settings;
-import io.concordat.config.internal.AgreedLimits;
 import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.raft.RaftFactory;
@@ -38,7 +37,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** One session beside the leader, with more and more outstanding commands. In virtual time. */
 class LargeCommandsTest {
     private static final Duration LONG = Duration.ofMinutes(10);
-    private static final Settings OF_INIT = MemoryPlan.ofTestCluster(Settings.NONE);
 
     private SimulatedCluster world;
     private SimulatedNode leader;
@@ -60,11 +58,11 @@ class LargeCommandsTest {
     @MethodSource("allCases")
     void thatHoldsForAllSizesAndDistances(String protocol, int tripMillis, int commandBytes) {
         start(protocol, tripMillis, commandBytes);
-        assertThatRateHolds(2, 30);
+        assertThatRateHolds(2, 4);
     }
 
     static Stream<Arguments> allCases() {
-        int largest = (int) CommandLimits.largestCommand(OF_INIT);
+        int largest = (int) CommandLimits.largestCommand(MemoryPlan.ofTestCluster(Settings.NONE));
         return Stream.of("raft", "pbft").flatMap(protocol -> Stream.of(1, 20, 150)
                 .flatMap(trip -> Stream.of(256, 8_000, 32_000, 100_000, 500_000, 1_000_000, largest)
                         .map(size -> Arguments.of(protocol, trip, size))));
@@ -145,7 +143,6 @@ class LargeCommandsTest {
         plan.faults = Set.of();
         plan.cores = 8;
         plan.costs = new Costs(1, 0);
-        plan.limits = AgreedLimits.in(OF_INIT);
         plan.workload = Workload.of(Idle::new, random -> Bytes.EMPTY, random -> Bytes.EMPTY);
         plan.settings = Settings.of(Map.of(
                 "raft.lease", "false",

@@ -7,6 +7,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.client.ClientSession;
+import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
@@ -39,6 +40,7 @@ class VariedSeedsTest {
     });
 
     private final Set<String> refusals = new TreeSet<>();
+    private int largestReplied;
 
     @Test
     void commandsThatFailOrFindTheStateFullLeaveNoTrace() {
@@ -63,6 +65,13 @@ class VariedSeedsTest {
     }
 
     @Test
+    void commandsOfTheLargestSizeOutlastCrashesAndChanges() {
+        passes(plan -> plan.largeCommands && plan.limits.equals(SimulationPlan.LIMITS_OF_INIT));
+        assertThat(largestReplied).isGreaterThan(Limits.DEFAULTS.bundleBytes());
+        assertThat(refusals).doesNotContain("MALFORMED");
+    }
+
+    @Test
     void theMachineOfAUserAndGivenSettingsStay() {
         Workload own = Workload.of(RegisterMachine::new, random -> Bytes.EMPTY, random -> Bytes.EMPTY);
         SimulationPlan withMachine = VARIED.with(plan -> plan.workload = own);
@@ -70,6 +79,8 @@ class VariedSeedsTest {
                 VARIED.with(plan -> plan.settings = Settings.of(Map.of("snapshot.write-rate", "1MiB")));
         for (long seed = 1; seed <= 100; seed++) {
             assertThat(SeededMix.of(withMachine, seed).workload).isSameAs(own);
+            assertThat(SeededMix.of(withMachine, seed).limits).isSameAs(withMachine.limits);
+            assertThat(SeededMix.of(withMachine, seed).largeCommands).isFalse();
             assertThat(SeededMix.of(withMachine, seed).settings).isEqualTo(Settings.NONE);
             assertThat(SeededMix.of(withRate, seed).settings.values()).containsEntry("snapshot.write-rate", "1MiB");
         }
@@ -87,6 +98,8 @@ class VariedSeedsTest {
                 return session.submit(command, timeout).thenApply(outcome -> {
                     if (outcome instanceof Outcome.Refused refused) {
                         refusals.add(refused.code());
+                    } else if (outcome instanceof Outcome.Reply) {
+                        largestReplied = Math.max(largestReplied, command.length());
                     }
                     return outcome;
                 });

@@ -6,7 +6,6 @@ import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
-import io.concordat.config.Limits;
 import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier.BadSignatureException;
@@ -16,6 +15,7 @@ import io.concordat.engine.internal.epoch.EpochCodec;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.epoch.EpochMessage.Entries;
 import io.concordat.engine.internal.epoch.EpochMessage.ProvedEntry;
+import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.snapshot.SnapshotMessage.SnapshotCodec;
 import io.concordat.protocol.Message;
 import io.concordat.transport.Frame;
@@ -59,7 +59,7 @@ record EngineMessages(Envelope.Route route, Signer signer) implements MessageFie
             Envelope envelope = Envelope.parse(frame);
             return envelope.kind() < EpochMessage.FIRST_KIND
                     ? null
-                    : envelope.decode(new SnapshotCodec(new EpochCodec()), Limits.DEFAULTS);
+                    : envelope.decode(new SnapshotCodec(new EpochCodec()), EpochRecords.ANY_SIZE);
         } catch (MalformedException | BadSignatureException e) {
             return null;
         }

@@ -7,7 +7,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.config.Limits;
+import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.internal.byzantine.MessageFields.BundleContents;
 import io.concordat.simulation.internal.byzantine.MessageFields.Framed;
@@ -128,7 +128,7 @@ final class FrameAttacks {
                         case HELLO, REJECT, PEER -> throw new MalformedException("not a request or an answer");
                     };
             Object payload = frame.kind() == Frame.Kind.BUNDLE
-                    ? BundleContents.of(Bundle.decode(frame.joinedPayload(), Limits.DEFAULTS))
+                    ? BundleContents.of(Bundle.decode(frame.joinedPayload(), EpochRecords.ANY_SIZE))
                     : frame.kind() == Frame.Kind.ADMIN_REPLY
                             ? NodeAnswers.read(frame.joinedPayload())
                             : frame.joinedPayload();

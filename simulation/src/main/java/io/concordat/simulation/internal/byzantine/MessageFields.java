@@ -12,8 +12,8 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Change;
-import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
+import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.transport.Frame;
 import java.lang.reflect.Constructor;
@@ -222,7 +222,7 @@ final class MessageFields {
         } else if (value instanceof Bundle bundle) {
             record(path, BundleContents.of(bundle), other -> {
                 try {
-                    return rebuild.apply(Bundle.decode(((BundleContents) other).encoded(), Limits.DEFAULTS));
+                    return rebuild.apply(Bundle.decode(((BundleContents) other).encoded(), EpochRecords.ANY_SIZE));
                 } catch (MalformedException e) {
                     return null;
                 }

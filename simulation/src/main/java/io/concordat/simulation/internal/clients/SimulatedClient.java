@@ -45,6 +45,12 @@ public final class SimulatedClient {
     private static final long MILLI = 1_000_000;
     private static final int MAX_IN_FLIGHT = 16;
 
+    /** The share of a client's turns that begin with large commands, in seeds that have them. */
+    private static final double LARGE_BURSTS = 0.02;
+
+    /** As much as lies between the largest command and the largest bundle. The command itself fits into it. */
+    private static final int AROUND_PADDING = 4 << 10;
+
     /** The pace in a busy seed, whose load must stay near half of the capacity. */
     private static final long BESIDE_LOAD_MILLIS = 400;
 
@@ -308,6 +314,9 @@ public final class SimulatedClient {
     }
 
     private void act() {
+        if (cluster.plan.largeCommands && random.chance(LARGE_BURSTS)) {
+            writeLargeCommands();
+        }
         int burst = random.chance(0.1) ? random.below(6) + 1 : 1;
         for (int i = 0; i < burst; i++) {
             long timeout = random.between(300, 5_000) * MILLI + travelling();
@@ -321,6 +330,14 @@ public final class SimulatedClient {
         }
         if (session != null && random.chance(0.01)) {
             closeSession();
+        }
+    }
+
+    /** Together they often exceed the limit of the session. */
+    private void writeLargeCommands() {
+        int largest = Math.max(0, cluster.limits.bundleBytes() - AROUND_PADDING);
+        for (int left = 1 + random.below(4); left > 0; left--) {
+            write(largest >> random.below(5), random.between(300, 5_000) * MILLI + travelling(), outcome -> {});
         }
     }
 

@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.plan;
 
 import io.concordat.approval.internal.Threshold;
 import io.concordat.change.internal.GroupLimits;
+import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
@@ -60,6 +61,9 @@ public final class SeededMix {
                 && random.chance(0.2)) {
             settings.put(Threshold.KEY, random.chance(0.7) ? "2" : "3");
         }
+        if (builtInMachine && plan.load == null) {
+            drawSizes();
+        }
         plan.mix += "limiter=" + plan.limiter + " invalidChanges=" + plan.invalidChanges + " oneElectionTurn="
                 + plan.oneElectionTurn + " lateRollbacks=" + plan.lateRollbacks + " listeners=" + plan.listeners
                 + " staleReads=" + plan.staleReads + " leaderTasks=" + plan.leaderTasks + " priorities="
@@ -67,6 +71,18 @@ public final class SeededMix {
                 + settings;
         settings.putAll(plan.settings.values());
         plan.settings = Settings.of(settings);
+    }
+
+    private void drawSizes() {
+        if (random.chance(0.1)) {
+            plan.limits = Limits.DEFAULTS;
+            plan.mix += "oldLimits ";
+        }
+        // Over a thin link, a large command outlasts the time that healing has.
+        if (random.chance(0.15) && plan.bytesPerSecond == 0) {
+            plan.largeCommands = true;
+            plan.mix += "largeCommands ";
+        }
     }
 
     private void drawMachine() {

@@ -74,9 +74,11 @@ public final class SeededSettings {
      */
     public static Limits limits(SimulationPlan plan, long seed, boolean changing) {
         if (plan.load != null) {
-            return Limits.DEFAULTS.with(Map.of(
-                    "bundleBytes", Limits.DEFAULTS.bundleBytes() / Load.SCALE,
-                    "batchBytes", Limits.DEFAULTS.batchBytes() / Load.SCALE));
+            // The tests of a user's machine keep the limits that they have always had.
+            return plan.warnings == null
+                    ? scaled(plan.limits)
+                            .with(Map.of("sessionPendingBytes", plan.limits.sessionPendingBytes() / Load.SCALE))
+                    : scaled(Limits.DEFAULTS);
         }
         RandomSource random = new SeededRandom(seed ^ LIMITS_SEED);
         boolean tight = plan.faults.contains(FaultKind.CLIENT_FLOOD) && random.chance(0.5);
@@ -86,6 +88,11 @@ public final class SeededSettings {
         }
         // A group stores as many ended sessions as it may have open. With few, old requests meet the other defence.
         return plan.byzantineNodes > 0 && seed % 2 != 0 ? withFewSessions(limits, plan) : limits;
+    }
+
+    private static Limits scaled(Limits usual) {
+        return usual.with(
+                Map.of("bundleBytes", usual.bundleBytes() / Load.SCALE, "batchBytes", usual.batchBytes() / Load.SCALE));
     }
 
     /** Few different values, so that some members are equals. */

@@ -13,6 +13,7 @@ import io.concordat.raft.RaftFactory;
 import io.concordat.services.ServiceCatalog;
 import io.concordat.services.ServiceCatalog.CounterProvider;
 import io.concordat.services.ServiceCatalog.LockProvider;
+import io.concordat.simulation.internal.plan.SimulationPlan;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -34,8 +35,9 @@ record ServiceCode(Configuration first, int self, Verifier verifier) implements 
 
     @Override
     public Limits limits(Settings agreed) {
-        int usual = Limits.DEFAULTS.sessionLifeSeconds();
-        return Limits.DEFAULTS.with(Map.of("sessionLifeSeconds", (int) agreed.number(SESSION_LIFE, usual, 1, usual)));
+        int usual = SimulationPlan.LIMITS_OF_INIT.sessionLifeSeconds();
+        return SimulationPlan.LIMITS_OF_INIT.with(
+                Map.of("sessionLifeSeconds", (int) agreed.number(SESSION_LIFE, usual, 1, usual)));
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
 import io.concordat.config.Settings;
@@ -30,6 +29,7 @@ import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.runtime.Invariant;
 import io.concordat.simulation.Signatures;
+import io.concordat.simulation.internal.plan.SimulationPlan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -121,7 +121,7 @@ public final class Twins {
                     1,
                     1,
                     Settings.NONE,
-                    Limits.DEFAULTS,
+                    SimulationPlan.LIMITS_OF_INIT,
                     new SeededRandom(member),
                     Signatures.HASHES.signer(member),
                     List.of());
@@ -343,7 +343,7 @@ public final class Twins {
 
             private static LogEntry entry(RecordOp.Put put, Bytes batch) {
                 try {
-                    return new LogEntry(put.term(), put.hash(), Batch.decode(batch, Limits.DEFAULTS));
+                    return new LogEntry(put.term(), put.hash(), Batch.decode(batch, SimulationPlan.LIMITS_OF_INIT));
                 } catch (MalformedException e) {
                     throw new IllegalStateException("a record that this member has written", e);
                 }
