@@ -86,6 +86,30 @@ class LargeCommandsTest {
         assertThatNothingWasRefused();
     }
 
+    /** Its bundles never become full, and all that waits exceeds the session's limit. */
+    @Test
+    void aLongBacklogOfSmallCommandsDoesNotHoldBundlesBack() {
+        start("raft", 150, 100);
+        double fewer = rateWith(12_000, 1);
+        assertThat(rateWith(30_000, 1)).isGreaterThan(0.8 * fewer);
+    }
+
+    @Test
+    void aClientOnAThinUplinkDoesNotFillItWithCopiesForTheBackups() {
+        start("pbft", 1, 100_000);
+        world.network.limitUplink(world.machines.client(0), 1_500_000);
+        assertThat(rateWith(32, 4)).isGreaterThan(0.8 * 15);
+    }
+
+    @Test
+    void repeatsAfterAResetGoToAllMembersAtOnce() {
+        start("pbft", 100, 100_000);
+        rateWith(32, 2);
+        world.nodes.forEach(node -> world.network.resetClients(node.number));
+        awaitReplies(96);
+        assertThat(latencies).allMatch(nanos -> nanos < 3_000 * MILLI);
+    }
+
     private void assertThatRateHolds(int step, int rounds) {
         double best = 0;
         for (int more = 1; more <= 4_096 && (long) more * bytes <= 8 << 20; more *= step) {

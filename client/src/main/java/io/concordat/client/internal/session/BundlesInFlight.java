@@ -36,6 +36,7 @@ final class BundlesInFlight {
     private final List<GroupConnection> newVoters = new ArrayList<>();
 
     private long bytes;
+    private long lastSent;
     private boolean goBack;
     /**
      * Whether the member may be one that refuses {@linkplain GroupConnection#acceptsEarlyBundles early bundles}. A
@@ -100,8 +101,12 @@ final class BundlesInFlight {
         bytes += size;
         long queued = context.flow.sent(size);
         long giveUpAt = context.now() + attemptNanos() + context.transfers.beforeCopy(queued);
-        long aloneUntil = context.transfers.aloneUntil(
-                context.now(), context.setup.timeouts().alone(), queued, deadline);
+        // A repeat may have been executed, and then the primary's answer alone would not be enough.
+        long aloneUntil = bundle.firstNumber() <= lastSent
+                ? context.now()
+                : context.transfers.aloneUntil(
+                        context.now(), context.setup.timeouts().alone(), queued, deadline);
+        lastSent = Math.max(lastSent, bundle.lastNumber());
         awaited.add(new SentBundle(leader, bundle, context.now(), queued, aloneUntil, giveUpAt, false));
         pace.sent();
         leader.sendCommands(

@@ -246,17 +246,16 @@ final class CommandWindow {
         return commands.isEmpty() ? null : new Sending(first, commands, deadline, same ? again : null);
     }
 
-    /** Whether the commands that wait to be sent have so many bytes. */
+    /** Whether the commands that wait to be sent, and whose number fits a bundle, have so many bytes. */
     boolean hasUnsent(long bytes) {
         if (held.get() < bytes) {
             return false;
         }
+        Iterator<PendingCommand> queued = queue.iterator();
+        long end = sendAt + limits.bundleCommands();
         long size = 0;
-        for (long number = sendAt; size < bytes && number < next; number++) {
-            size += 4 + at(number).bytes.length();
-        }
-        for (Iterator<PendingCommand> queued = queue.iterator(); size < bytes && queued.hasNext(); ) {
-            size += 4 + queued.next().bytes.length();
+        for (long number = sendAt; size < bytes && number < end && (number < next || queued.hasNext()); number++) {
+            size += 4 + (number < next ? at(number) : queued.next()).bytes.length();
         }
         return size >= bytes;
     }
