@@ -73,6 +73,10 @@ class RollForwardTest {
         ChangingStores cluster = new ChangingStores(protocol);
         SimulatedNode wiped = cluster.leave();
         wiped.disk.wipe();
+        // Otherwise it would find the checkpoint of the others' snapshot in its own store.
+        PaddedStore store = cluster.storeOf(wiped);
+        store.checkpoints().forEach(store::delete);
+        store.count = 0;
         wiped.lostState();
         wiped.start();
         cluster.script.until("a transfer begins", () -> cluster.transfers() > 0);
