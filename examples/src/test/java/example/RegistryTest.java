@@ -135,16 +135,19 @@ class RegistryTest {
                 },
                 random -> random.chance(0.5) ? new Notices("a") : new Certificates(0),
                 Rules::new);
-        Simulation.of(new PbftFactory())
+        Simulation simulation = Simulation.of(new PbftFactory())
                 .nodes(4)
                 .byzantine(1, "all")
                 .callers("member-a", "member-b", "b.shop")
                 .workload(workload)
                 .failIfQueryThrows(true)
-                .time(Duration.ofSeconds(4))
-                .seeds(1, Integer.getInteger("examples.seeds", 2))
-                .run()
-                .orThrow();
+                .time(Duration.ofSeconds(4));
+        int seeds = Integer.getInteger("examples.seeds", 2);
+        simulation.seeds(1, seeds).run().orThrow();
+        // An acceptance needs an issue and an offer before it, which a short seed may lack.
+        for (int seed = seeds + 1; seed <= seeds + 20 && !succeeded.contains(Accept.class); seed++) {
+            simulation.seeds(seed, seed).run().orThrow();
+        }
         // A machine that declined everything would pass the rules too.
         assertThat(succeeded).contains(Issue.class, Offer.class, Accept.class);
     }

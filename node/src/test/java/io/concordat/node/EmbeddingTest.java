@@ -219,15 +219,23 @@ class EmbeddingTest {
             node.group("main").submit(Bytes.utf8("promised")).get(60, SECONDS);
         }
         DurableFiles.deleteTree(home.resolve("data/data"));
-        try (Node node = Concordat.node(home.resolve("data"))
-                .raft("a=h:1")
-                .host("main", new Tally())
-                .set("client.timeout", "2s")
-                .start()) {
-            assertThat(node.group("main").submit(Bytes.utf8("again")).get(60, SECONDS))
-                    .as("its session cannot be opened, so it was never sent")
-                    .isInstanceOfSatisfying(
-                            Outcome.Refused.class, r -> assertThat(r.code()).isIn("NO_QUORUM", "TIMEOUT"));
+        assertThatThrownBy(() -> embedded(new Tally()))
+                .isInstanceOf(StartRefused.class)
+                .hasMessageContainingAll("data is empty or missing", "Mount its volume");
+    }
+
+    @Test
+    void theOnlyMemberRefusesToStartUntilTheVolumeOfItsLogIsBack() throws Exception {
+        try (Node node = embedded(new Tally())) {
+            node.group("main").submit(Bytes.utf8("promised")).get(60, SECONDS);
+        }
+        Path log = home.resolve("data/data/log");
+        Path unmounted = Files.move(log, home.resolve("unmounted"));
+        assertThatThrownBy(() -> embedded(new Tally())).hasMessageContainingAll("log is empty", "Mount its volume");
+
+        Files.move(unmounted, log);
+        try (Node node = embedded(new Tally())) {
+            assertThat(node.group("main").submit(Bytes.utf8("again")).get(60, SECONDS)).isInstanceOf(Outcome.Reply.class);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.concordat.node;
 
+import io.concordat.change.internal.DateTolerance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -94,6 +95,8 @@ class ExtremeSettingsTest {
                 .filter(key -> key.scope() == ConfigKey.Scope.CLUSTER && key.kind() != ConfigKey.Kind.TEXT)
                 // It only stands for limits that are set here themselves.
                 .filter(key -> !key.name().equals("limits.command-bytes"))
+                // It cannot be turned on while a member is down, and has a local way out.
+                .filter(key -> !key.name().equals(DateTolerance.KEY))
                 .toList();
     }
 

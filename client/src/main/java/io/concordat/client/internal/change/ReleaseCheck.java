@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
  * refusal of the change is not enough: under PBFT it can be outvoted, and learners are not asked.
  */
 final class ReleaseCheck {
-    private static final Pattern WITHOUT_DATE_TOLERANCE = Pattern.compile("0\\.(\\d|1[0-3])(\\D.*)?");
     private static final String NEED = DateTolerance.KEY + " needs release 0.14 or later at every member";
 
     private ReleaseCheck() {}
@@ -43,9 +42,7 @@ final class ReleaseCheck {
                         0)
                 .thenAccept(poll -> {
                     List<Integer> old = poll.answers.entrySet().stream()
-                            .filter(each -> WITHOUT_DATE_TOLERANCE
-                                    .matcher(each.getValue())
-                                    .matches())
+                            .filter(each -> !Release.isAtLeast(each.getValue(), 0, 14))
                             .map(Map.Entry::getKey)
                             .toList();
                     if (!old.isEmpty()) {
