@@ -235,7 +235,8 @@ class EmbeddingTest {
 
         Files.move(unmounted, log);
         try (Node node = embedded(new Tally())) {
-            assertThat(node.group("main").submit(Bytes.utf8("again")).get(60, SECONDS)).isInstanceOf(Outcome.Reply.class);
+            assertThat(node.group("main").submit(Bytes.utf8("again")).get(60, SECONDS))
+                    .isInstanceOf(Outcome.Reply.class);
         }
     }
 

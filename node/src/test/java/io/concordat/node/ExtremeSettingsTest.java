@@ -1,10 +1,10 @@
 package io.concordat.node;
 
-import io.concordat.change.internal.DateTolerance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.DateTolerance;
 import io.concordat.client.ClientException;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
