@@ -38,6 +38,9 @@ final class RocksStore implements FileLog {
     /** Values of this size and above are stored in files of their own; tables only point to them. */
     static final int BLOB_BYTES = 4 << 10;
 
+    /** Ample for the keys and lengths of one change in a batch. */
+    private static final int BATCH_OVERHEAD = 48;
+
     private final RocksTuning tuning;
     private final NativePath path;
     private final RocksDB db;
@@ -114,7 +117,7 @@ final class RocksStore implements FileLog {
     private @Nullable String attempt(List<Change> changes) {
         Lock open = closing.readLock();
         open.lock();
-        try (WriteBatch batch = new WriteBatch()) {
+        try (WriteBatch batch = new WriteBatch(roomFor(changes))) {
             if (closed) {
                 return "the store is closed";
             }
@@ -134,6 +137,16 @@ final class RocksStore implements FileLog {
         } finally {
             open.unlock();
         }
+    }
+
+    /** A batch that grows would copy its large values again at each step. */
+    private static int roomFor(List<Change> changes) {
+        long bytes = 0;
+        for (Change change : changes) {
+            bytes += BATCH_OVERHEAD
+                    + (change instanceof Change.Put put ? put.value().length() : 0);
+        }
+        return (int) Math.min(bytes, Integer.MAX_VALUE);
     }
 
     private static void add(WriteBatch batch, Change change) throws RocksDBException {
