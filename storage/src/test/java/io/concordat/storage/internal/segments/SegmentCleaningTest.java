@@ -108,6 +108,12 @@ class SegmentCleaningTest {
     void aPurgeErasesDroppedRecordsFromTheCurrentSegmentAndFromReusedFiles() throws IOException {
         driven.append(1, 1, 3);
         SortedMap<Bytes, Bytes> idle = driven.content();
+        driven.disk.freeBytes = 0;
+        CompletableFuture<?> withoutRoom = driven.store.purge();
+        driven.runBackground();
+        assertThatThrownBy(withoutRoom::join).hasMessageContaining("no room");
+
+        driven.disk.freeBytes = Long.MAX_VALUE / 2;
         for (int index = 1; index <= 70; index++) {
             driven.write(DrivenStore.put(0, index, 970, 'S'));
             driven.drop(0, index + 1);
@@ -115,12 +121,6 @@ class SegmentCleaningTest {
         }
         assertThat(allFiles()).contains("SSSSSSSS");
 
-        driven.disk.freeBytes = 0;
-        CompletableFuture<?> withoutRoom = driven.store.purge();
-        driven.runBackground();
-        assertThatThrownBy(withoutRoom::join).hasMessageContaining("no room");
-
-        driven.disk.freeBytes = Long.MAX_VALUE / 2;
         CompletableFuture<?> purged = driven.store.purge();
         driven.runBackground();
         assertThat(purged).isCompleted();
