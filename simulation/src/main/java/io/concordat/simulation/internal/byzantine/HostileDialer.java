@@ -80,6 +80,11 @@ public final class HostileDialer implements ClientDialer {
         }
 
         @Override
+        public boolean inTransit() {
+            return link.inTransit();
+        }
+
+        @Override
         public void close() {
             link.close();
         }

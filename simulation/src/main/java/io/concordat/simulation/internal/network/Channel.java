@@ -19,7 +19,7 @@ final class Channel implements Uplink.Sender {
     /** As in production: the kernel ends a connection whose bytes are not acknowledged for so long. */
     static final long UNACKNOWLEDGED_NANOS = 10_000_000_000L;
 
-    /** With a longer backlog, the buffers of a slow link are full and frames are dropped. */
+    /** With a longer backlog, the buffers of a slow link are full, and frames that may be lost are dropped. */
     private static final long MAX_BACKLOG_NANOS = 3_000_000_000L;
 
     private static final long RETRANSMIT_NANOS = 200_000_000;
@@ -28,6 +28,11 @@ final class Channel implements Uplink.Sender {
     private static final long SLOW_NANOS = 50_000_000;
     private static final long STUCK_NANOS = 1_000_000_000;
     private static final long BETWEEN_FRAMES_NANOS = 100_000_000;
+
+    /** What the kernel takes from a sender before the socket stops being writable. */
+    private static final int SOCKET_BYTES = 4 << 20;
+
+    private static final long NEVER = Long.MAX_VALUE;
 
     private final VirtualTime time;
     private final RandomSource random;
@@ -41,6 +46,10 @@ final class Channel implements Uplink.Sender {
     private final ArrayDeque<Transit> transits = new ArrayDeque<>();
     /** Of the frame that a thin uplink carries. */
     private Transit leaving = new Transit(0, 0);
+    /** For each frame of several packets that a thin link carries, the time from its first packet to its last. */
+    private final ArrayDeque<Transit> partials = new ArrayDeque<>();
+    /** Since when the first unsent frame takes turns at a thin uplink. */
+    private long leavingSince = NEVER;
 
     private long bytesUnsent;
     private int bytesOfFirstSent;
@@ -87,7 +96,10 @@ final class Channel implements Uplink.Sender {
     /** False when the frame was dropped because too many bytes are in flight. */
     boolean send(Frame frame, boolean lossy) {
         boolean cut = link.faults().cut;
-        boolean waits = !unsent.isEmpty() || cut || link.swallows(frame.length()) || link.source.isThin();
+        boolean waits = !unsent.isEmpty()
+                || cut
+                || link.swallows(frame.length())
+                || link.bottleneck().isThin();
         if (closed || !waits || (cut && lossy)) {
             return transmit(frame, lossy);
         }
@@ -120,8 +132,9 @@ final class Channel implements Uplink.Sender {
                 return;
             }
             stuckNanos = 0;
-            if (link.source.isThin() && bytesLeft() > 0) {
-                link.source.awaitTurn(this);
+            if (link.bottleneck().isThin() && bytesLeft() > 0) {
+                leavingSince = Math.min(leavingSince, time.now());
+                link.bottleneck().awaitTurn(this);
                 return;
             }
             unsent.remove();
@@ -130,6 +143,7 @@ final class Channel implements Uplink.Sender {
             if (!transmit(first.frame, first.lossy) && !first.lossy) {
                 end.damaged.run();
             }
+            leavingSince = NEVER;
         }
     }
 
@@ -166,24 +180,36 @@ final class Channel implements Uplink.Sender {
 
     private void addTransit(long from, long complete) {
         if (from <= complete) {
-            forgetTransits();
+            forgetPast(transits);
             transits.add(new Transit(from, complete + BETWEEN_FRAMES_NANOS));
         }
     }
 
-    private void forgetTransits() {
-        while (!transits.isEmpty() && transits.element().until() <= time.now()) {
-            transits.remove();
+    private void forgetPast(ArrayDeque<Transit> times) {
+        while (!times.isEmpty() && times.element().until() <= time.now()) {
+            times.remove();
         }
+    }
+
+    private boolean includesNow(ArrayDeque<Transit> times) {
+        forgetPast(times);
+        return !times.isEmpty() && times.element().includes(time.now());
     }
 
     /** See {@link io.concordat.transport.Transport#inTransit}. */
     boolean inTransit() {
-        forgetTransits();
-        long now = time.now();
-        return !link.faults().cut
-                && (leaving.includes(now)
-                        || (!transits.isEmpty() && transits.element().includes(now)));
+        return !link.faults().cut && (leaving.includes(time.now()) || includesNow(transits));
+    }
+
+    /** Whether the receiver has a part of a frame, even if the rest is stuck. */
+    boolean hasPartialFrame() {
+        boolean begun = leavingSince <= time.now() - link.leastLatency()
+                && unsent.element().frame.length() > Uplink.PACKET_BYTES;
+        return begun || includesNow(partials);
+    }
+
+    boolean fillsSocket() {
+        return bytesInFlight + bytesUnsent > SOCKET_BYTES;
     }
 
     private boolean transmit(Frame frame, boolean lossy) {
@@ -198,13 +224,18 @@ final class Channel implements Uplink.Sender {
             time.after(link.latency(random), null, Activity.CONNECT, end.damaged);
             return true;
         }
-        if (busyUntil - time.now() > MAX_BACKLOG_NANOS) {
+        if (lossy && busyUntil - time.now() > MAX_BACKLOG_NANOS) {
             return false;
         }
         bytesInFlight += bytes;
         busyUntil = Math.max(busyUntil, time.now()) + link.occupation(bytes);
         long arrival = busyUntil + link.latency(random);
         addTransit(arrival - link.occupation(bytes) + SLOW_NANOS, arrival);
+        long spread = link.occupation(bytes) + (leavingSince == NEVER ? 0 : time.now() - leavingSince);
+        if (spread > 0 && bytes > Uplink.PACKET_BYTES) {
+            forgetPast(partials);
+            partials.add(new Transit(busyUntil + link.leastLatency() - spread, arrival));
+        }
         if (lossy && random.chance(link.faults().reorder)) {
             arrival += random.nextLong(50_000_000);
         } else {

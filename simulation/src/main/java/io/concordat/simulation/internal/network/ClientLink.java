@@ -1,6 +1,7 @@
 package io.concordat.simulation.internal.network;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.UploadWatch;
 import io.concordat.simulation.internal.network.SimulatedNetwork.NodeEndpoint;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.ProcessCpu;
@@ -22,6 +23,7 @@ final class ClientLink {
     private final Channel toClient;
     private final Executor outbox;
     private final NodeSide nodeSide = new NodeSide();
+    private final UploadWatch upload = new UploadWatch();
     private boolean accepted;
     private boolean closed;
 
@@ -47,7 +49,12 @@ final class ClientLink {
         this.toClient = network.channel(
                 node.node,
                 client.machine,
-                new Channel.End(client.incarnation, Activity.CLIENT, client.listener::received, damaged, timedOut));
+                new Channel.End(client.incarnation, Activity.CLIENT, this::received, damaged, timedOut));
+    }
+
+    private void received(Frame frame) {
+        upload.answered();
+        client.listener.received(frame);
     }
 
     void open() {
@@ -120,6 +127,12 @@ final class ClientLink {
             client.incarnation.effect();
             // A connection never delivers a frame twice, but the retries of the production client arrive twice.
             toNode.send(frame, false);
+            upload.sent(frame, network.time.now());
+        }
+
+        @Override
+        public boolean inTransit() {
+            return toClient.hasPartialFrame() || toNode.fillsSocket() || upload.isUploading(network.time.now());
         }
 
         @Override

@@ -4,8 +4,9 @@ import io.concordat.runtime.HostRuntime.RandomSource;
 
 /** One direction between two machines. */
 public final class SimulatedLink {
-    final Uplink source;
+    private final Uplink source;
     private final Uplink target;
+    private final Uplink downlink;
     private Faults faults = new Faults();
     private long distanceNanos;
     private long bytesPerSecond;
@@ -31,9 +32,15 @@ public final class SimulatedLink {
         public int largestFrame;
     }
 
-    SimulatedLink(Uplink source, Uplink target) {
+    SimulatedLink(Uplink source, Uplink target, Uplink downlink) {
         this.source = source;
         this.target = target;
+        this.downlink = downlink;
+    }
+
+    /** Where the connections of this link take turns with others. Of two thin ends, only the thinner one counts. */
+    Uplink bottleneck() {
+        return downlink.isThinnerThan(source) ? downlink : source;
     }
 
     /** Whether no connection can be opened. */
@@ -76,7 +83,11 @@ public final class SimulatedLink {
 
     long latency(RandomSource random) {
         long jitter = faults.jitterNanos == 0 ? 0 : random.nextLong(faults.jitterNanos);
-        return distanceNanos + faults.delayNanos + jitter;
+        return leastLatency() + jitter;
+    }
+
+    long leastLatency() {
+        return distanceNanos + faults.delayNanos;
     }
 
     /** How long {@code bytes} occupy the link. */

@@ -36,6 +36,7 @@ public final class SimulatedNetwork {
     private final int endpoints;
     private final int outboundBytes;
     private final Uplink[] uplinks;
+    private final Uplink[] downlinks;
     private final SimulatedLink[] links;
     private final @Nullable NodeEndpoint[] listening;
     private final List<PeerConnection> connections = new ArrayList<>();
@@ -56,7 +57,11 @@ public final class SimulatedNetwork {
         this.links = new SimulatedLink[endpoints * endpoints];
         this.uplinks = new Uplink[endpoints];
         Arrays.setAll(uplinks, i -> new Uplink(time));
-        Arrays.setAll(links, i -> new SimulatedLink(uplinks[i / endpoints], uplinks[i % endpoints]));
+        this.downlinks = new Uplink[endpoints];
+        Arrays.setAll(downlinks, i -> new Uplink(time));
+        Arrays.setAll(
+                links,
+                i -> new SimulatedLink(uplinks[i / endpoints], uplinks[i % endpoints], downlinks[i % endpoints]));
         this.listening = new NodeEndpoint[nodes + 1];
     }
 
@@ -83,6 +88,11 @@ public final class SimulatedNetwork {
     /** All that {@code machine} sends, on any lane and to clients, shares this bandwidth; 0 for no limit. */
     public void limitUplink(int machine, long bytesPerSecond) {
         uplinks[machine].limit(bytesPerSecond);
+    }
+
+    /** All that {@code machine} receives shares this bandwidth; 0 for no limit. */
+    public void limitDownlink(int machine, long bytesPerSecond) {
+        downlinks[machine].limit(bytesPerSecond);
     }
 
     /** From now on {@code node} tells its peers that a frame is in transit. A real transport cannot verify that. */
@@ -183,7 +193,7 @@ public final class SimulatedNetwork {
                 && faults.loss == 0
                 && faults.bytesPerSecond == 0
                 && !link.swallows(Integer.MAX_VALUE)
-                && !link.source.isThin();
+                && !link.bottleneck().isThin();
         return connection != null && reliable && connected(from, to) ? connection.number : 0;
     }
 

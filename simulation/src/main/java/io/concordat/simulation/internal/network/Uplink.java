@@ -5,11 +5,11 @@ import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.ArrayDeque;
 
 /**
- * The way of one machine into the network. If it is thin, all lanes and client connections of the machine take turns,
+ * The way of one machine into the network, or out of it. If it is thin, all lanes and client connections of the machine take turns,
  * packet by packet, as TCP connections share a bottleneck: a heartbeat overtakes a large frame of another lane.
  */
 final class Uplink {
-    private static final int PACKET_BYTES = 1_500;
+    static final int PACKET_BYTES = 1_500;
     /** On a faster link a turn has several packets, which saves events. */
     private static final int MOST_TURNS_PER_SECOND = 1_000;
 
@@ -39,6 +39,10 @@ final class Uplink {
 
     boolean isThin() {
         return bytesPerSecond > 0;
+    }
+
+    boolean isThinnerThan(Uplink other) {
+        return isThin() && (!other.isThin() || bytesPerSecond < other.bytesPerSecond);
     }
 
     void silence(boolean whether) {

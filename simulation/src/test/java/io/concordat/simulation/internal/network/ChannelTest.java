@@ -11,6 +11,8 @@ import io.concordat.transport.Frame;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ChannelTest {
     private static final long MILLI = 1_000_000;
@@ -19,7 +21,8 @@ class ChannelTest {
         throw new AssertionError(thrown);
     });
     private final Uplink uplink = new Uplink(time);
-    private final SimulatedLink link = new SimulatedLink(uplink, new Uplink(time));
+    private final Uplink downlink = new Uplink(time);
+    private final SimulatedLink link = new SimulatedLink(uplink, new Uplink(time), downlink);
     private final List<Integer> arrived = new ArrayList<>();
     private int timeouts;
 
@@ -62,6 +65,34 @@ class ChannelTest {
         assertThat(arrived).containsExactly(100, 100_000, 100_001);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"uplink", "link", "downlink"})
+    void aFrameIsPartialFromItsFirstPacketToItsLast(String thin) {
+        uplink.limit(thin.equals("uplink") ? 100_000 : 0);
+        link.distance(200 * MILLI, thin.equals("link") ? 100_000 : 0);
+        downlink.limit(thin.equals("downlink") ? 100_000 : 0);
+        Channel lane = lane();
+        send(lane, 50_000, 50_001);
+
+        for (long millis = 5; millis < 1_500; millis += 10) {
+            time.runUntil(millis * MILLI);
+            assertThat(lane.hasPartialFrame()).as("after %d ms", millis).isEqualTo(millis > 200 && millis < 1_200);
+        }
+        assertThat(arrived).containsExactly(50_000, 50_001);
+    }
+
+    @Test
+    void aReliableConnectionKeepsALongBacklogOfAThinLink() {
+        link.distance(0, 10_000);
+        Channel lane = lane();
+        for (int size : List.of(50_000, 50_001)) {
+            assertThat(lane.send(frame(size), false)).isTrue();
+        }
+
+        time.runUntil(11_000 * MILLI);
+        assertThat(arrived).containsExactly(50_000, 50_001);
+    }
+
     private Channel lane() {
         Channel.End end = new Channel.End(
                 new Incarnation(2, 1, "receiver"),
@@ -74,7 +105,11 @@ class ChannelTest {
 
     private static void send(Channel lane, int... sizes) {
         for (int size : sizes) {
-            lane.send(Frame.of(Frame.Kind.PEER, 0, Bytes.EMPTY, Bytes.wrap(new byte[size])), true);
+            lane.send(frame(size), true);
         }
+    }
+
+    private static Frame frame(int size) {
+        return Frame.of(Frame.Kind.PEER, 0, Bytes.EMPTY, Bytes.wrap(new byte[size]));
     }
 }
