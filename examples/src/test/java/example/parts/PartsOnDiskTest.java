@@ -358,14 +358,13 @@ class PartsOnDiskTest {
             ConcordatAdmin admin = connected.within(PATIENCE);
             Group notes = node.group(GROUP).within(PATIENCE);
             notes.submit(Bytes.utf8(secret)).get().orThrow();
+            admin.saveSnapshots();
+            awaitFilesWith(secret, files -> files.toString().contains("snapshots"));
             admin.upgrade();
             await(() -> unmoved(node) == 0);
             admin.saveSnapshots();
             notes.submit(Bytes.utf8("replaced")).get().orThrow();
-            awaitFilesWith(
-                    secret,
-                    files -> files.toString().contains("checkpoints")
-                            && files.toString().contains("snapshots"));
+            awaitFilesWith(secret, files -> files.toString().contains("checkpoints"));
 
             stores.of(GROUP).purge(PATIENCE);
             for (int i = 0; i < 2; i++) {
