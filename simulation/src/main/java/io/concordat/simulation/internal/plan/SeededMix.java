@@ -11,7 +11,6 @@ import io.concordat.simulation.internal.machines.Table;
 import io.concordat.simulation.internal.machines.Table.Home;
 import io.concordat.simulation.internal.machines.TableWorkload;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * What a seed of a {@linkplain Simulation#varied varied} simulation adds to its plan. Each seed takes only some of the
@@ -78,9 +77,9 @@ public final class SeededMix {
             plan.limits = Limits.DEFAULTS;
             plan.mix += "oldLimits ";
         }
-        // Over a thin link, a large command outlasts the time that healing has.
-        if (random.chance(0.15) && plan.bytesPerSecond == 0) {
+        if (random.chance(0.15) && allowsLargeTransfers()) {
             plan.largeCommands = true;
+            settings.put(TRANSFER_RATE, "64MiB");
             plan.mix += "largeCommands ";
         }
     }
@@ -112,10 +111,13 @@ public final class SeededMix {
         plan.mix = table + " ";
     }
 
-    /** Its transfers must end within the time that healing has. */
+    /** They must end within the time that healing has. The rate of transfers also limits the entries for learners. */
+    private boolean allowsLargeTransfers() {
+        return plan.bytesPerSecond == 0 && !isGiven(TRANSFER_RATE);
+    }
+
     private boolean allowsLargeState() {
-        return plan.bytesPerSecond == 0
-                && Stream.of(EVERY_COMMANDS, TRANSFER_RATE, WRITE_RATE).noneMatch(this::isGiven);
+        return allowsLargeTransfers() && !isGiven(EVERY_COMMANDS) && !isGiven(WRITE_RATE);
     }
 
     private boolean isGiven(String setting) {
