@@ -52,7 +52,9 @@ final class Channel implements Uplink.Sender {
     private long leavingSince = NEVER;
 
     private long bytesUnsent;
+    /** Frames share a packet, so this may include bytes of the following ones. */
     private int bytesOfFirstSent;
+
     private long stuckNanos;
     private long earliest;
     private long busyUntil;
@@ -132,14 +134,14 @@ final class Channel implements Uplink.Sender {
                 return;
             }
             stuckNanos = 0;
-            if (link.bottleneck().isThin() && bytesLeft() > 0) {
+            if (link.bottleneck().isThin() && bytesOfFirstSent < first.frame.length()) {
                 leavingSince = Math.min(leavingSince, time.now());
                 link.bottleneck().awaitTurn(this);
                 return;
             }
             unsent.remove();
             bytesUnsent -= first.frame.length();
-            bytesOfFirstSent = 0;
+            bytesOfFirstSent = Math.max(0, bytesOfFirstSent - first.frame.length());
             if (!transmit(first.frame, first.lossy) && !first.lossy) {
                 end.damaged.run();
             }
@@ -161,15 +163,15 @@ final class Channel implements Uplink.Sender {
 
     @Override
     public int bytesLeft() {
-        return closed ? 0 : unsent.element().frame.length() - bytesOfFirstSent;
+        return closed ? 0 : (int) Math.min(Integer.MAX_VALUE, bytesUnsent - bytesOfFirstSent);
     }
 
     @Override
     public void left(int bytes) {
         long now = time.now();
-        long from = bytesOfFirstSent == 0 ? now + SLOW_NANOS : leaving.from();
+        long from = leaving.until() == 0 ? now + SLOW_NANOS : leaving.from();
         bytesOfFirstSent += bytes;
-        if (bytesLeft() > 0) {
+        if (!closed && bytesOfFirstSent < unsent.element().frame.length()) {
             leaving = new Transit(from, now + STUCK_NANOS);
         } else {
             addTransit(from, now);

@@ -65,6 +65,16 @@ class ChannelTest {
         assertThat(arrived).containsExactly(100, 100_000, 100_001);
     }
 
+    @Test
+    void smallFramesShareOneTurn() {
+        uplink.limit(15_000);
+        send(lane(), 100_000);
+        send(lane(), 100, 101, 102);
+
+        time.runUntil(150 * MILLI);
+        assertThat(arrived).containsExactly(100, 101, 102);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"uplink", "link", "downlink"})
     void aFrameIsPartialFromItsFirstPacketToItsLast(String thin) {
