@@ -5,8 +5,9 @@ import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.ArrayDeque;
 
 /**
- * The way of one machine into the network, or out of it. If it is thin, all lanes and client connections of the machine take turns,
- * packet by packet, as TCP connections share a bottleneck: a heartbeat overtakes a large frame of another lane.
+ * The way of one machine into the network, or out of it. If it is thin, all lanes and client connections of the machine
+ * take turns, packet by packet, as TCP connections share a bottleneck: a heartbeat overtakes a large frame of another
+ * lane.
  */
 final class Uplink {
     static final int PACKET_BYTES = 1_500;
