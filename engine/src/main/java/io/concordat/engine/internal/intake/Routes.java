@@ -1,8 +1,10 @@
 package io.concordat.engine.internal.intake;
 
+import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.SessionKey;
 import io.concordat.transport.Transport.ClientConnection;
@@ -45,6 +47,7 @@ public final class Routes {
     public static final class Route {
         private final ClientConnection connection;
         private final @Nullable OrderedQuery query;
+        private final UnaskedAnswers unasked = new UnaskedAnswers();
         private long greetedIn = -1;
 
         private Route(ClientConnection connection, @Nullable OrderedQuery query) {
@@ -61,6 +64,14 @@ public final class Routes {
             return query;
         }
 
+        /** Call this before {@code result} is sent over the connection. */
+        public void answers(BundleResult result) {
+            if (result.kind() == Bundle.Kind.COMMANDS && result.error() == null) {
+                unasked.sent(
+                        result.firstNumber(), result.count(), result.results().length());
+            }
+        }
+
         /** Returns true the first time in each epoch. */
         public boolean greet(long epoch) {
             boolean first = greetedIn != epoch;
@@ -75,16 +86,25 @@ public final class Routes {
         Route before = bySession.get(session);
         if (before != null && before.connection == connection) {
             sessions(connection).computeIfPresent(session, (same, last) -> new Use(last.session(), connection, ++uses));
+            before.unasked.asked(arrival.bundle());
             return;
         }
         SessionKey kept = session.compact();
-        bySession.put(kept, new Route(connection, arrival.query()));
+        Route route = new Route(connection, arrival.query());
+        route.unasked.asked(arrival.bundle());
+        bySession.put(kept, route);
         if (before == null) {
             ofKey.merge(kept.clientKey(), 1, Integer::sum);
         } else {
             sessions(before.connection).remove(kept);
         }
         sessions(connection).put(kept, new Use(kept, connection, ++uses));
+    }
+
+    /** Whether the answer has left over the connection of {@code arrival} already; see {@link UnaskedAnswers}. */
+    public boolean crossesAnswer(Arrival arrival) {
+        Route route = bySession.get(SessionKey.of(arrival.bundle()));
+        return route != null && route.connection == arrival.from() && route.unasked.crosses(arrival.bundle());
     }
 
     private Map<SessionKey, Use> sessions(ClientConnection connection) {

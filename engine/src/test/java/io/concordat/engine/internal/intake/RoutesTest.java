@@ -3,6 +3,7 @@ package io.concordat.engine.internal.intake;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Bundle;
+import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.SessionKey;
@@ -79,7 +80,9 @@ class RoutesTest {
         assertThat(routes.roomFor(session, waiting::contains))
                 .as("there is room")
                 .isTrue();
-        routes.put(session, new Arrival(client, null, null, 0, () -> {}));
+        Bundle.Identity from =
+                new Bundle.Identity(Bytes.wrap(new byte[16]), 0, Bundle.nonce(0, 1), session.clientKey());
+        routes.put(session, new Arrival(client, Bundle.close(from, text -> Bytes.EMPTY), null, 0, () -> {}));
     }
 
     private boolean lost(SessionKey session) {
