@@ -175,7 +175,7 @@ final class FeedSource {
         failures = 0;
         executedTooLittle = page.executed() < afterIndex;
         lacksFirstIndex &= executedTooLittle;
-        pageBytes = page.more() ? Math.min(FeedPage.MOST_BYTES, 4 * pageBytes) : pageBytes;
+        pageBytes = page.more() ? nextPageBytes() : pageBytes;
         if (isAboutEarlierChanges(page, from)) {
             // Only a liar sends this. It would be asked again at once, and could fill the client's link.
             pausedUntil = context.now() + LONGEST_PAUSE_NANOS;
@@ -184,6 +184,12 @@ final class FeedSource {
             pausedUntil = askedAt + FIRST_PAUSE_NANOS / 4;
         }
         received.accept(page);
+    }
+
+    /** What the link carries in one attempt. A page that outlasts its question would be sent in vain. */
+    private int nextPageBytes() {
+        double growth = (double) context.setup.timeouts().attempt() / Math.max(1, context.now() - askedAt);
+        return (int) Math.max(FeedPiece.BYTES, Math.min(FeedPage.MOST_BYTES, Math.min(4, growth) * pageBytes));
     }
 
     private static boolean isAboutEarlierChanges(FeedPage page, FeedPosition from) {

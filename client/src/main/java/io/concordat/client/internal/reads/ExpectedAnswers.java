@@ -62,11 +62,13 @@ final class ExpectedAnswers {
         keepUntil = context.now() + context.setup.timeouts().attempt();
     }
 
-    /** No read is under way. */
-    void idle() {
-        if (context.now() >= keepUntil) {
+    /** No read is under way. Returns whether the size was forgotten. */
+    boolean idle() {
+        boolean forgets = context.now() >= keepUntil;
+        if (forgets) {
             restart(Sample.NONE);
         }
+        return forgets;
     }
 
     private void restart(Sample known) {

@@ -4,6 +4,7 @@ import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.RemovedGroup;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.link.AnswerRate;
 import io.concordat.client.internal.link.Backoff;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.GroupConnection;
@@ -48,6 +49,13 @@ public final class IdempotentRequests {
     private int copies;
     /** How long the last read has taken since it was sent. */
     private long answerNanos;
+
+    private final AnswerRate rate;
+    /**
+     * Whether {@link #rate} limits the present run of reads. A timeout must have shown that the link is to blame:
+     * queries that are slow themselves run side by side, and would lose their pace.
+     */
+    private boolean paced;
 
     final ExpectedAnswers expected;
     /** By {@link Call#node}, so that a silent node holds up no other. May be too full until the next {@link #pump}. */
@@ -99,6 +107,10 @@ public final class IdempotentRequests {
             return asked != null || inFirstAttempt;
         }
 
+        long timeout() {
+            return request.deadline - beganAt;
+        }
+
         Place neededPlace() {
             return new Place(frame.length(), frame.kind() == Frame.Kind.BUNDLE);
         }
@@ -129,6 +141,7 @@ public final class IdempotentRequests {
         this.connections = connections;
         this.backoff = new Backoff(context.setup.timeouts().firstBackoff(), context.random);
         this.expected = new ExpectedAnswers(context);
+        this.rate = new AnswerRate(context);
         this.wakeUp = new WakeUp(context.loop, context.clock, this::tick);
     }
 
@@ -158,8 +171,8 @@ public final class IdempotentRequests {
         } else if (limited && isFull()) {
             fail(call, ErrorCode.BUSY, unanswered() + " requests are unanswered; see limits.pending-reads");
         } else {
-            if (isRead(call) && !hasReads()) {
-                expected.idle();
+            if (isRead(call) && !hasReads() && expected.idle()) {
+                paced = false;
             }
             calls.put(id, call);
             Futures.whenDone(result, () -> {
@@ -292,14 +305,20 @@ public final class IdempotentRequests {
         return call.frame.kind() == Frame.Kind.QUERY || (call.frame.kind() == Frame.Kind.BUNDLE && !call.request.own);
     }
 
+    /** The link to one named node says nothing about the others. */
+    private static boolean isPaceable(Call call) {
+        return call.node == 0 && isRead(call);
+    }
+
     private ReadWindow window(int node) {
-        return windows.computeIfAbsent(node, any -> new ReadWindow(expected, ORDERED_AT_ONCE, connectionBytes()));
+        return windows.computeIfAbsent(node, any -> new ReadWindow(expected, ORDERED_AT_ONCE, connectionBytes(node)));
     }
 
     /** The renewal of a lock waits behind the answers in flight, so a slow connection counts as a smaller one. */
-    private long connectionBytes() {
+    private long connectionBytes(int node) {
         boolean slow = answerNanos > RollCall.SILENCE_NANOS;
-        return context.setup.limits().connectionOutboundBytes() / (slow ? 4 : 1);
+        long most = context.setup.limits().connectionOutboundBytes() / (slow ? 4 : 1);
+        return paced && node == 0 ? (long) Math.min(most, 2 * rate.mostBytes()) : most;
     }
 
     /** How much longer than usual an answer may take, behind those that are expected before it. */
@@ -341,6 +360,11 @@ public final class IdempotentRequests {
 
     private void send(Call call) {
         long now = context.now();
+        if (isPaceable(call) && now < rate.turnAt()) {
+            call.heldBack = true;
+            wakeUp.by(rate.turnAt());
+            return;
+        }
         if (isRead(call) && !window(call.node).admits(call.neededPlace())) {
             call.heldBack = true;
             return;
@@ -417,6 +441,9 @@ public final class IdempotentRequests {
         if (call.place != null && answer.refusal() == null) {
             answerNanos = context.now() - call.sentAt;
             context.flow.succeeded();
+            if (isPaceable(call) && answer instanceof Answer.QueryAnswer read) {
+                rate.arrived(1, read.bytes().length(), call.sentAt, call.timeout());
+            }
         }
         remove(call.id);
         if (call.request.own && isRead(call)) {
@@ -531,13 +558,14 @@ public final class IdempotentRequests {
         if (noEffect && busy != null) {
             code = ErrorCode.BUSY;
             why = busy.text();
-        } else if (call.heldBack && (!router.rollCall.isSilent() || router.rollCall.findsBacklog())) {
+        } else if (call.heldBack && isOverloadedFor(call)) {
             code = ErrorCode.BUSY;
             why = HELD_TOO_LONG;
         } else if (noEffect && call.node == 0 && context.errors.busy()) {
             code = ErrorCode.BUSY;
             why = "the connection was refused";
         } else if (call.inFirstAttempt || (asked != null && asked.inTransit())) {
+            missed(call);
             code = ErrorCode.TIMEOUT;
             why = "the answer has not arrived in time; on a slow link, read less at once, or raise the timeout";
         } else if (asked != null) {
@@ -551,6 +579,22 @@ public final class IdempotentRequests {
             fail(call, ErrorCode.TIMEOUT, "no answer in time");
         } else {
             fail(call, code, context.errors.explain(why));
+        }
+    }
+
+    private boolean isOverloadedFor(Call call) {
+        return !router.rollCall.isSilent()
+                || router.rollCall.findsBacklog()
+                || (paced && rate.explainsWaitSince(call.beganAt));
+    }
+
+    /** The answer is still on the link, and the next reads are probably of the same kind. */
+    private void missed(Call call) {
+        if (isPaceable(call)) {
+            expected.keep();
+            paced = true;
+            answerNanos = context.now() - call.sentAt;
+            rate.missed(call.sentAt, call.timeout());
         }
     }
 

@@ -1,7 +1,9 @@
 package io.concordat.client.internal.session;
 
+import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.change.internal.CommandLimits;
+import io.concordat.client.internal.link.AnswerRate;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.Messages;
@@ -35,6 +37,8 @@ final class BundlesInFlight {
     /** The PBFT voters that have connected since the last bundle left. */
     private final List<GroupConnection> newVoters = new ArrayList<>();
 
+    private final AnswerRate replies;
+
     private long bytes;
     private long lastSent;
     private boolean goBack;
@@ -49,6 +53,7 @@ final class BundlesInFlight {
         this.context = context;
         this.window = window;
         this.pace = pace;
+        this.replies = new AnswerRate(context);
     }
 
     boolean isEmpty() {
@@ -58,7 +63,35 @@ final class BundlesInFlight {
     /** How many commands the next bundle may take; 0 if none may be sent now. */
     int room() {
         boolean full = !oldMember && bytes < context.transfers.bytesPerAttempt() && window.hasUnsent(fullBundle());
-        return goBack ? 0 : pace.room(awaited, full);
+        return goBack ? 0 : Math.min(pace.room(awaited, full), roomForReplies());
+    }
+
+    /** The end of the session's pause in a crowd. */
+    long turnAt() {
+        return Math.max(pace.nextBundleAt(0), replies.turnAt());
+    }
+
+    boolean awaitsTurn() {
+        return context.now() < replies.turnAt();
+    }
+
+    /** A bundle takes half, so that its replies travel while the next one is executed. */
+    private int roomForReplies() {
+        if (awaitsTurn() || (!awaited.isEmpty() && isHopeless(awaited.get(0)))) {
+            return 0;
+        }
+        int most = replies.mostAnswers();
+        int free = most;
+        for (SentBundle sent : awaited) {
+            free -= sent.count();
+        }
+        return Math.max(0, Math.min(free, most - most / 2));
+    }
+
+    /** Whether the link has been busy with it for longer than its callers wait. Further replies would queue behind. */
+    private boolean isHopeless(SentBundle sent) {
+        return context.now() - sent.sentAt() > window.timeoutOf(sent.bundle().lastNumber())
+                && sent.connection().inTransit();
     }
 
     /** Takes the next bundle, of up to {@code room} new commands, from the window. Null if none waits or fits. */
@@ -147,11 +180,22 @@ final class BundlesInFlight {
     }
 
     /** Results from the number {@code first} on have arrived. Call this before the window stores them. */
-    void timeAnswer(GroupConnection from, long first) {
+    void timeAnswer(GroupConnection from, long first, List<Outcome> results) {
         SentBundle timed = measure(from, first);
+        if (timed != null && window.timeoutOf(first) > 0) {
+            replies.arrived(results.size(), sizeOf(results), timed.sentAt(), window.timeoutOf(first));
+        }
         if (timed != null && !timed.begun()) {
             pace.answered(timed.sentAt(), window.timeoutOf(timed.first()), awaited);
         }
+    }
+
+    private static long sizeOf(List<Outcome> results) {
+        long size = 0;
+        for (Outcome result : results) {
+            size += result instanceof Outcome.Reply reply ? reply.bytes().length() : 0;
+        }
+        return size;
     }
 
     /** The window has stored results from the number {@code first} on. */
@@ -260,7 +304,7 @@ final class BundlesInFlight {
 
     /** When a bundle expires, or the pace lets waiting commands leave; {@link Long#MAX_VALUE} for never. */
     long nextMoment() {
-        long paced = pace.nextBundleAt(awaited.size());
+        long paced = Math.max(pace.nextBundleAt(awaited.size()), turnAt());
         long next = window.hasUnsent() && paced > context.now() ? paced : Long.MAX_VALUE;
         for (SentBundle sent : awaited) {
             next = Math.min(next, sent.giveUpAt());
