@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -69,6 +70,19 @@ class LargeAnswersTest {
 
         assertThat(partOfLinkDuring(30)).isGreaterThan(0.8);
         assertThat(failures).containsOnly("BUSY");
+    }
+
+    /** The answers of the first burst take 24 s, and each is late. */
+    @Test
+    void readsGoOnOneAtATimeIfNoAnswerHasShownItsSize() {
+        start("raft", 1);
+        ClientGroup client = clients.get(0);
+        limitUplinks();
+        CompletableFuture<?> unused = client.query(size(1_200_000));
+        keepAsking("query", 24, 50_000);
+        pass(45_000);
+
+        assertThat(partOfLinkDuring(30)).isGreaterThan(0.8);
     }
 
     /** One answer for each client takes 14 s. */

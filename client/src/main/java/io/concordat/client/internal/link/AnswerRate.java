@@ -11,7 +11,7 @@ package io.concordat.client.internal.link;
  */
 public final class AnswerRate {
     /** The time for fewer bytes says nothing about the link. */
-    private static final int LEAST_MEASURED_BYTES = 16 << 10;
+    public static final int LEAST_MEASURED_BYTES = 16 << 10;
 
     /** So much may always be in flight, or the next answers would be too small to be measured. */
     private static final int LEAST_BYTES = 4 * LEAST_MEASURED_BYTES;

@@ -53,8 +53,13 @@ final class ExpectedAnswers {
             return false;
         }
         overflowed.clear();
-        restart(new Sample(context.setup.limits().connectionOutboundBytes() / 2, 1));
+        assumeLarge();
         return true;
+    }
+
+    /** Answers were lost or late without showing their size. Reads start again with one or two at a time. */
+    void assumeLarge() {
+        restart(new Sample(context.setup.limits().connectionOutboundBytes() / 2, 1));
     }
 
     /** A read has had to wait. A burst that follows soon is probably of the same kind. */

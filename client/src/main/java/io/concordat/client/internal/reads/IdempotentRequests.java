@@ -591,6 +591,9 @@ public final class IdempotentRequests {
     /** The answer is still on the link, and the next reads are probably of the same kind. */
     private void missed(Call call) {
         if (isPaceable(call)) {
+            if (expected.bytes() < AnswerRate.LEAST_MEASURED_BYTES) {
+                expected.assumeLarge();
+            }
             expected.keep();
             paced = true;
             answerNanos = context.now() - call.sentAt;
