@@ -30,11 +30,13 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Small requests with large answers, on thin links. In virtual time. */
+@Tag("slow")
 class LargeAnswersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long LINK = 100_000;
@@ -81,6 +83,18 @@ class LargeAnswersTest {
         CompletableFuture<?> unused = client.query(size(1_200_000));
         keepAsking("query", 24, 50_000);
         pass(45_000);
+
+        assertThat(partOfLinkDuring(30)).isGreaterThan(0.8);
+    }
+
+    /** The first burst is answered twice, because no byte has arrived when the clients order it in the log. */
+    @Test
+    void distantReadersRememberTheSizeOfAnswersThroughTheirPauses() {
+        start("pbft", 4);
+        limitUplinks();
+        world.network.distance(150 * MILLI, 0);
+        keepAsking("query", 12, 50_000);
+        pass(80_000);
 
         assertThat(partOfLinkDuring(30)).isGreaterThan(0.8);
     }

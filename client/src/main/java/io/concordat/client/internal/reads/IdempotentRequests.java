@@ -547,6 +547,9 @@ public final class IdempotentRequests {
     }
 
     private void timedOut(Call call) {
+        if (call.heldBack) {
+            expected.keep();
+        }
         GroupConnection asked = call.asked;
         Answer.Failure busy = call.busy;
         ErrorCode code = ErrorCode.NO_QUORUM;
