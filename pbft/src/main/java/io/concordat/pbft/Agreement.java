@@ -168,22 +168,24 @@ final class Agreement {
         next++;
         // The proposal need not be durable: a primary that restarts proposes nothing more in its view.
         PrePrepare proposal = new PrePrepare(statement, batch);
-        toCurrentMembers(to -> core.out.sendAfterSync(to, proposal, declaredSeq));
+        toCurrentMembers(statement, to -> core.out.sendAfterSync(to, proposal, declaredSeq));
         accept(core.slots.at(statement.index()), statement, batch);
         return statement.index();
     }
 
     /** A member that is far behind could not use a proposal or vote. It asks for decided slots instead. */
-    private void toCurrentMembers(IntConsumer send) {
+    private void toCurrentMembers(Statement about, IntConsumer send) {
         for (int member : core.quorums.members()) {
-            if (member != core.self && !contact.farBehind(member, execution.executed())) {
+            if (contact.farBehind(member, execution.executed())) {
+                core.slots.at(about.index()).withholdFrom(member);
+            } else if (member != core.self) {
                 send.accept(member);
             }
         }
     }
 
     private void sendAfterSync(Vote vote) {
-        toCurrentMembers(to -> core.out.sendAfterSync(to, vote));
+        toCurrentMembers(vote.statement(), to -> core.out.sendAfterSync(to, vote));
     }
 
     /** Stores that this replica proposes in {@code view}, before its first proposal leaves. */
@@ -231,6 +233,7 @@ final class Agreement {
     /** Ends a step: accepts the proposals that are due, and charges their primaries for all that stay in memory. */
     void settle() {
         acceptInTurn();
+        holdDecidedBeyondGap();
         while (chargedAt != execution.executed()) {
             chargedAt = execution.executed();
             core.charges.countAccepted(chargedAt);
@@ -273,6 +276,31 @@ final class Agreement {
             if (current) {
                 accept(core.slots.at(index), statement, first.batch());
             }
+        }
+    }
+
+    /**
+     * Decided proposals need no vote. If they waited for their turn while this replica catches up, there would be no
+     * room for the following ones, and it would have to pull those too.
+     */
+    private void holdDecidedBeyondGap() {
+        if (early.isEmpty() || follows(early.firstKey())) {
+            return;
+        }
+        for (PrePrepare each : List.copyOf(early.values())) {
+            Slot slot = core.slots.find(each.index());
+            CommitCertificate decided = slot == null ? null : slot.decided();
+            if (slot == null
+                    || decided == null
+                    || !decided.digest().equals(each.statement().digest())) {
+                continue;
+            }
+            if (!slot.has(decided.digest()) && !hasRoomFor(slot.index())) {
+                return;
+            }
+            slot.hold(decided.digest(), each.batch());
+            early.remove(slot.index());
+            chargedAt = -1;
         }
     }
 

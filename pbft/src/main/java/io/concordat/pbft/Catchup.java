@@ -1,22 +1,13 @@
 package io.concordat.pbft;
 
 import io.concordat.batch.Batch;
-import io.concordat.batch.LogEntry;
-import io.concordat.bytes.ByteReader;
-import io.concordat.bytes.MalformedException;
 import io.concordat.pbft.Certificates.CommitCertificate;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Decided;
 import io.concordat.pbft.PbftMessage.Fetch;
-import io.concordat.pbft.PbftMessage.Offer;
 import io.concordat.pbft.SlotWindow.Slot;
 import io.concordat.pbft.internal.Complaints;
-import io.concordat.protocol.Effect;
-import io.concordat.protocol.LogWrite.RecordKind;
-import io.concordat.protocol.LogWrite.RecordOp;
-import io.concordat.runtime.Invariant;
-import io.concordat.runtime.internal.PeerAccount;
 import io.concordat.runtime.internal.TransitClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,25 +18,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends beats, and lets a replica that lags pull what it lacks. It asks one other replica at a time, and gets decided
- * slots with their certificates, or a snapshot if they were deleted.
+ * Sends beats, and lets a replica that lags pull what it lacks. It asks the {@link SlotServer} of one other replica
+ * at a time, and stays with that one while its answers are useful and the lag does not last.
  */
 final class Catchup {
-    private static final long SERVE = 2;
-    /** Per round trip. A distant replica gains on a busy group only if this exceeds what the group decides in one. */
-    private static final int SLOTS_AT_ONCE = 256;
-
     private static final int FETCHES_AT_ONCE = 4;
     private static final int EMPTY_WINDOWS = 4;
-    private static final int MAX_BYTES = 1 << 20;
-
-    /** Of the answers to one member, so that groups that catch up leave some for the view changes of other groups. */
-    private static final long RESERVED_BYTES = PeerAccount.ANSWERS_PER_SECOND / 4;
 
     private final PbftCore core;
     private final SlotExecution execution;
     private final ViewChanger changer;
-    private final PbftCompaction compaction;
     private final PeerContact contact;
     private final LagWatch lag;
     private final SortedMap<Integer, Peer> peers = new TreeMap<>();
@@ -55,63 +37,40 @@ final class Catchup {
     private int ticksSinceBeat;
     private boolean newConnection;
     private long executedAtBeat;
+    private long executedAtAsk;
     private int sources;
     private long tickedAt;
     private long askPause;
     private long pauseLeft;
     private boolean hasAsked;
     private int askedLast;
+    /** The sender of the last slot that was useful. */
+    private int supplier;
+
     private int fetchSources;
     private int fetchedFrom;
     /** On the {@link PeerContact#linkTime} of {@code fetchedFrom}. */
     private long fetchAt = Long.MIN_VALUE;
 
     private boolean waits;
-    private @Nullable CatchupRead serving;
 
     /** Another replica that has sent a beat. */
     private static final class Peer {
         private Beat beat;
         private long beatAt;
 
-        /** The slot after the last decided one that was sent to it, and when that was. */
-        private long servedNext;
-
-        private long servedAt;
-        /** Its last beat has asked for slots when its allowance was used up. */
-        private boolean deferred;
         /** Empty slots that were proposed for it since {@code emptySlotsSince}. */
         private int emptySlots;
 
-        private Peer(Beat first, long longAgo) {
+        private Peer(Beat first) {
             beat = first;
-            servedAt = longAgo;
         }
     }
 
-    /** The log entries that are being read for another replica. Only one replica at a time is served. */
-    private static final class CatchupRead {
-        private final int to;
-        private final Peer peer;
-        private @Nullable List<LogEntry> entries;
-        private @Nullable List<RecordOp.Put> certificates;
-
-        private CatchupRead(int to, Peer peer) {
-            this.to = to;
-            this.peer = peer;
-        }
-    }
-
-    Catchup(
-            PbftCore core,
-            SlotExecution execution,
-            ViewChanger changer,
-            PbftCompaction compaction,
-            PeerContact contact) {
+    Catchup(PbftCore core, SlotExecution execution, ViewChanger changer, PeerContact contact) {
         this.core = core;
         this.execution = execution;
         this.changer = changer;
-        this.compaction = compaction;
         this.contact = contact;
         this.lag = new LagWatch(core.config);
         // The groups of a node begin with different sources, and so use all its links.
@@ -126,7 +85,6 @@ final class Catchup {
      */
     void tick(boolean waiting, boolean needsCheckpoint) {
         waits = needsCheckpoint;
-        peers.forEach(this::serveDeferred);
         if (beatAt == Long.MIN_VALUE) {
             beatAt = core.now();
             tickedAt = core.now();
@@ -176,9 +134,9 @@ final class Catchup {
         return hasAsked && behind();
     }
 
-    /** Whether a replica waits for the next checkpoint, or for a deferred answer. */
+    /** Whether a replica waits for the next checkpoint. */
     boolean awaited() {
-        return peers.values().stream().anyMatch(peer -> peer.deferred || waits(peer));
+        return peers.values().stream().anyMatch(this::waits);
     }
 
     /** The last beat of a replica that has died stays here. */
@@ -265,16 +223,20 @@ final class Catchup {
             waitForAnswer(0);
         }
         hasAsked &= !further.isEmpty();
-        if (core.config.rotates()
-                && lag.missesGoal(execution.executed(), contact.executedByOthers(), core.now())
+        if (lag.missesGoal(execution.executed(), contact.executedByOthers(), core.now())
                 && further.size() > 1
                 && !contact.thinLinks()) {
-            further.remove(core.view.primary());
+            further.remove(supplier);
             pauseLeft = 0;
         }
         if (pauseLeft > 0 || execution.congested() || core.reserve.usedUp()) {
             return 0;
         }
+        // The primary's link carries the proposals too. It is asked only after a request that has brought nothing.
+        if (execution.executed() != executedAtAsk && further.size() > 1) {
+            further.remove(core.view.primary());
+        }
+        executedAtAsk = execution.executed();
         hasAsked = true;
         waitForAnswer(Math.min(2 * askPause, core.config.requestNanos() / 2));
         askedLast = List.copyOf(further).get(sources++ % further.size());
@@ -322,17 +284,13 @@ final class Catchup {
     }
 
     void received(int sender, Beat beat) {
-        Peer peer = peers.computeIfAbsent(sender, s -> new Peer(beat, core.now() - core.config.beatNanos()));
+        Peer peer = peers.computeIfAbsent(sender, s -> new Peer(beat));
         peer.beat = beat;
-        peer.deferred = false;
         peer.beatAt = core.now();
         core.time.beatReceived(sender, beat, core.now());
         changer.reported(sender, beat.silent(), beat.active());
         if (core.view.leads()) {
             core.time.boundProposals(oldestInTransit(), core.now());
-        }
-        if (beat.asks()) {
-            serve(sender, peer, beat.index() + 1);
         }
     }
 
@@ -343,14 +301,11 @@ final class Catchup {
                 || peers.values().stream().filter(p -> p.beat.index() > near).count() >= core.quorums.oneCorrect();
     }
 
-    /** An answer can be 1,000 times as long as a beat, so frequent beats do not get more answers. */
-    private boolean tooSoon(long before) {
-        return core.now() - before < core.config.beatNanos() / 2;
-    }
-
-    /** Asks for the next slots at once if those in {@code message} were useful. */
+    /** Asks for more at the end of a useful answer. The sender paces its {@link SlotStream} by these requests. */
     void received(int sender, Decided message, boolean moved) {
-        if (moved && message.more()) {
+        supplier = moved ? sender : supplier;
+        // Slots that were held here may reach beyond that end, which would then be dropped unread.
+        if (moved && (message.more() || (execution.executed() > message.index() && behind()))) {
             core.out.send(sender, beat(true));
         }
     }
@@ -364,95 +319,6 @@ final class Catchup {
             if (node != core.self && node != offerer) {
                 core.out.send(node, beat(true));
             }
-        }
-    }
-
-    /** Many groups of a correct member ask at the same moment, and each would wait long before it asks again. */
-    private void serveDeferred(int to, Peer peer) {
-        boolean due = peer.deferred && core.now() - peer.beatAt < core.config.idleBeatNanos();
-        peer.deferred = false;
-        if (due) {
-            serve(to, peer, peer.beat.index() + 1);
-        }
-    }
-
-    /** Sends the decided slots from {@code from} on. */
-    private void serve(int to, Peer peer, long from) {
-        if (from <= compaction.boundary()) {
-            Offer offer = compaction.offer();
-            if (offer != null) {
-                core.out.send(to, offer);
-            }
-            return;
-        }
-        long last = execution.durable();
-        if (from > last || from < 1 || serving != null) {
-            return;
-        }
-        if (from < peer.servedNext && tooSoon(peer.servedAt)) {
-            return;
-        }
-        if (core.answersTo(to).left(core.now()) <= RESERVED_BYTES) {
-            peer.deferred = true;
-            return;
-        }
-        // In advance, or all groups could begin to read before the first one is charged.
-        core.answersTo(to).use(MAX_BYTES);
-        peer.servedNext = Long.MAX_VALUE;
-        peer.servedAt = core.now();
-        serving = new CatchupRead(to, peer);
-        long end = Math.min(last, from + SLOTS_AT_ONCE - 1);
-        core.out.add(new Effect.ReadLog(SERVE, from, end, MAX_BYTES));
-        core.out.add(new Effect.ReadRecords(SERVE, RecordKind.CERTIFICATE, from, end, MAX_BYTES));
-    }
-
-    void logRead(List<LogEntry> entries) {
-        CatchupRead under = serving;
-        if (under != null) {
-            under.entries = entries;
-            answer(under);
-        }
-    }
-
-    void recordsRead(List<RecordOp.Put> records) {
-        CatchupRead under = serving;
-        if (under != null) {
-            under.certificates = records;
-            answer(under);
-        }
-    }
-
-    private void answer(CatchupRead under) {
-        List<LogEntry> entries = under.entries;
-        List<RecordOp.Put> certificates = under.certificates;
-        if (entries == null || certificates == null) {
-            return;
-        }
-        serving = null;
-        long read = entries.stream().mapToLong(LogEntry::size).sum()
-                + certificates.stream()
-                        .mapToLong(each -> each.payload().length())
-                        .sum();
-        core.answersTo(under.to).correct(MAX_BYTES, read);
-        int both = Math.min(entries.size(), certificates.size());
-        for (int i = 0; i < both; i++) {
-            LogEntry entry = entries.get(i);
-            if (entry.index() != certificates.get(i).key().index()) {
-                return;
-            }
-            CommitCertificate certificate = certificate(certificates.get(i));
-            boolean more = i == both - 1 && entry.index() < execution.durable();
-            core.out.send(under.to, new Decided(certificate, entry.batch(), more));
-            under.peer.servedNext = entry.index() + 1;
-            under.peer.servedAt = core.now();
-        }
-    }
-
-    private static CommitCertificate certificate(RecordOp.Put record) {
-        try {
-            return ByteReader.all(record.payload(), CommitCertificate::decode);
-        } catch (MalformedException e) {
-            throw new Invariant.Violation("an own certificate cannot be read back: " + e.getMessage());
         }
     }
 }

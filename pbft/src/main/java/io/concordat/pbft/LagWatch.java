@@ -2,7 +2,8 @@ package io.concordat.pbft;
 
 /**
  * Detects that this replica does not keep up although slots arrive. A Byzantine member could supply it just often
- * enough that it asks nobody else. The following turns would then be spent waiting for it.
+ * enough that it asks nobody else. It would then never catch up, and under rotation the following turns would be spent
+ * waiting for it.
  *
  * <p>What f+1 others have executed becomes a goal, to be reached within a period of real time. The period doubles with
  * each miss, so a replica that is merely slow asks for few further copies.
@@ -21,7 +22,7 @@ final class LagWatch {
     boolean missesGoal(long executed, long executedByOthers, long now) {
         if (executed >= goal) {
             goal = executedByOthers - config.open();
-            period = config.beatNanos();
+            period = config.rotates() ? config.beatNanos() : config.requestNanos();
             dueAt = now + period;
         }
         if (now < dueAt) {

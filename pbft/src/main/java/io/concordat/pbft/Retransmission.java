@@ -119,8 +119,10 @@ final class Retransmission {
         for (Slot slot : open) {
             Statement proposal = slot.proposalOf(view);
             Batch batch = proposal == null ? null : slot.body(proposal.digest());
+            // What was withheld is in no queue, and the group may be waiting for this member's vote.
+            boolean withheld = slot.takeWithheld(to);
             // It pulls the batches of decided slots.
-            if (proposals
+            if ((proposals || withheld)
                     && slot.decided() == null
                     && proposal != null
                     && batch != null
@@ -129,7 +131,7 @@ final class Retransmission {
                     && core.answersTo(to).take(batch.size(), core.now())) {
                 core.out.sendAfterSync(to, new PrePrepare(proposal, batch));
             }
-            if (votes) {
+            if (votes || withheld) {
                 repeat(to, slot.ownPrepare(), view);
                 repeat(to, slot.ownCommit(), view);
             }

@@ -96,6 +96,9 @@ final class SlotWindow {
         private final SortedMap<Integer, Statement> commits = new TreeMap<>();
         private final Map<Hash, Batch> bodies = new LinkedHashMap<>();
         private final Set<Hash> sought = new LinkedHashSet<>();
+        /** The members that were too far behind for a proposal or vote of this replica. */
+        private final Set<Integer> withheld = new LinkedHashSet<>();
+
         private @Nullable Statement proposal;
         private @Nullable Hash stored;
         /** The digest of the executed batch, once only the log holds it. */
@@ -136,6 +139,15 @@ final class SlotWindow {
         /** Notes a missing batch that a new primary may have to propose again. Returns whether it is a new one. */
         boolean seek(Hash digest) {
             return sought.add(digest);
+        }
+
+        void withholdFrom(int member) {
+            withheld.add(member);
+        }
+
+        /** Whether a proposal or vote was withheld from {@code member} since the last call. */
+        boolean takeWithheld(int member) {
+            return withheld.remove(member);
         }
 
         List<Hash> missing() {
