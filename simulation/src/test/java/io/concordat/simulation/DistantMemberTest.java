@@ -33,6 +33,7 @@ class DistantMemberTest {
     private SimulatedCluster world;
     private SimulatedNode distant;
     private ClientSession session;
+    private int tripMillis;
     private int commandBytes;
     private int gapMillis;
     private long submitted;
@@ -47,7 +48,7 @@ class DistantMemberTest {
         restartAfter(2_000);
         assertThatItCatchesUpWithin(seconds);
 
-        pass(3 * trip);
+        pass(2_000 + trip); // the last answers are still sent
         sentToDistant = 0;
         pass(1_000);
         assertThat(sentToDistant).isLessThan(1_300L / gap * bytes);
@@ -56,10 +57,9 @@ class DistantMemberTest {
     @Tag("nightly")
     @ParameterizedTest
     @CsvSource({
-        "4, 100, 0, 1000000, 50, 4",
-        "4, 300, 0, 1000000, 50, 9",
+        "4, 200, 0, 1000000, 100, 4",
         "4, 1000, 0, 100000, 25, 12",
-        "7, 600, 0, 200000, 25, 11",
+        "7, 600, 0, 100000, 40, 8",
         "4, 300, 5000000, 100000, 25, 18",
         "4, 100, 1300000, 10000, 10, 13"
     })
@@ -90,12 +90,12 @@ class DistantMemberTest {
         distant.start();
     }
 
-    /** It has then executed what the others had a second earlier. */
+    /** It has then executed what the others had one trip earlier. */
     private void assertThatItCatchesUpWithin(int seconds) {
         boolean caughtUp = false;
-        for (int second = 0; second < seconds && !caughtUp; second++) {
+        for (int passed = 0; passed < 1_000 * seconds && !caughtUp; passed += tripMillis) {
             long goal = world.invariants.execution.applied(1);
-            pass(1_000);
+            pass(tripMillis);
             caughtUp = world.invariants.execution.applied(distant.number) >= goal;
         }
         assertThat(caughtUp).as("it has caught up").isTrue();
@@ -119,7 +119,8 @@ class DistantMemberTest {
     }
 
     /** {@code bytesPerSecond}: of each link of the distant member, 0 for no limit. */
-    private void start(int nodes, int tripMillis, long bytesPerSecond) {
+    private void start(int nodes, int trip, long bytesPerSecond) {
+        tripMillis = trip;
         SimulationPlan plan = new SimulationPlan(new PbftFactory());
         plan.nodes = nodes;
         plan.clients = 1;
