@@ -129,10 +129,11 @@ final class SlotStream {
             return false;
         }
         // On a thin link the trip is mostly the answer's own transfer, and a whole further one would only wait.
-        double margin = Math.min(mostMarginBytes, bytesPerNano * Math.min(tripNanos, config.requestNanos() / 2));
-        double arrived = Math.min(underWay.getFirst().bytes(), bytesPerNano * (now - acknowledged.at()));
+        double margin =
+                Math.min((double) mostMarginBytes, bytesPerNano * Math.min(tripNanos, config.requestNanos() / 2));
+        double arrived = Math.min((double) underWay.getFirst().bytes(), bytesPerNano * (now - acknowledged.at()));
         double travelling = underWay.stream().mapToLong(Answer::bytes).sum() - arrived;
-        return travelling + sentBytes <= Math.min(mostBytes, bytesPerNano * tripNanos + margin);
+        return travelling + sentBytes <= Math.min((double) mostBytes, bytesPerNano * tripNanos + margin);
     }
 
     /**

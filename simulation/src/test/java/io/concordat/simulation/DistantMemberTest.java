@@ -48,7 +48,7 @@ class DistantMemberTest {
         restartAfter(2_000);
         assertThatItCatchesUpWithin(seconds);
 
-        pass(2_000 + trip); // the last answers are still sent
+        pass(2_000L + trip); // the last answers are still sent
         sentToDistant = 0;
         pass(1_000);
         assertThat(sentToDistant).isLessThan(1_300L / gap * bytes);
