@@ -9,6 +9,7 @@ import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockOptions;
 import io.concordat.services.lock.LockRequest;
+import io.concordat.simulation.internal.time.Incarnation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,49 @@ class LockTimingTest {
 
         assertThat(cluster.millisUntil("the wait ends", attempt::isDone)).isBetween(300L, 500L);
         assertThat(attempt.join()).isEmpty();
+    }
+
+    @Test
+    void answersThatTakeLongerThanAPeriodStillRenewTheLock() {
+        delayAnswers(400);
+
+        cluster.pass(10 * TTL.toMillis());
+
+        assertThat(lostAt).isNotDone();
+        assertThat(held.isHeld()).isTrue();
+    }
+
+    @Test
+    void aLateAnswerGivesTheHolderNoMoreTimeThanTheMembersGrant() {
+        delayAnswers(400);
+        cluster.pass(3 * TTL.toMillis());
+        int other = cluster.world.machines.client(1);
+        LockClient rival = new LockClient(
+                cluster.world.newClient(
+                        new Incarnation(other, 1, "rival"),
+                        cluster.world.plan.signatures.signer(other),
+                        0,
+                        cluster.world.random.split()),
+                LockOptions.ofTtl(TTL));
+        CompletableFuture<Boolean> heldByBoth =
+                rival.acquireAsync(LockRequest.exclusive("x")).thenApply(granted -> held.isHeld());
+        cluster.pass(TTL.toMillis());
+        assertThat(held.isHeld()).isTrue();
+
+        cluster.members.forEach(member -> cluster.world
+                .network
+                .link(cluster.clientMachine(), member.number)
+                .faults()
+                .cut = true);
+
+        assertThat(cluster.await(heldByBoth)).isFalse();
+    }
+
+    private void delayAnswers(long millis) {
+        cluster.members.forEach(member -> cluster.world
+                .network
+                .link(member.number, cluster.clientMachine())
+                .distance(Duration.ofMillis(millis).toNanos(), 0));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.concordat.services.lock;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.UserCode;
 import io.concordat.error.ErrorCode;
@@ -159,6 +160,7 @@ final class HoldLease {
                 return;
             }
         }
+        long sent = session.now();
         CompletableFuture<?> unused = renewNow().whenComplete((held, failure) -> {
             if (failure == null && !held) {
                 return;
@@ -173,11 +175,12 @@ final class HoldLease {
                         Futures.cause(failure).getMessage());
             }
             boolean again = failure != null && !lasting && failures < options.retryCount();
+            // The lease counts from the sending too, so a slow answer leaves less of both.
+            Duration rest = options.renewalPeriod().minusNanos(session.now() - sent);
+            Duration pause = again ? options.retryDelay() : rest.isNegative() ? Duration.ZERO : rest;
             synchronized (this) {
                 if (!ended) {
-                    renewal = session.after(
-                            again ? options.retryDelay() : options.renewalPeriod(),
-                            () -> renew(again ? failures + 1 : 0));
+                    renewal = session.after(pause, () -> renew(again ? failures + 1 : 0));
                 }
             }
         });
@@ -194,7 +197,9 @@ final class HoldLease {
                     name.toUtf8());
         }
         LockCommand.Renew command = new LockCommand.Renew(name, owner, fence, 0);
-        return session.send(command, session.options().renewalPeriod()).thenApply(answer -> {
+        // An answer helps for as long as the lease lasts, and a second renewal would only wait behind this one.
+        long patience = Math.max(Durations.nanos(session.options().renewalPeriod()), remainingNanos());
+        return session.send(command, Duration.ofNanos(patience)).thenApply(answer -> {
             if (answer instanceof LockReply.Held held) {
                 extended(session.safe(held.deadline()));
                 return remainingNanos() > 0;

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * How a client renews its locks.
  *
  * @param ttl when a hold ends that is not renewed; at most half of the session timeout
- * @param renewalPeriod between renewals; well below {@code ttl}, so that some may fail
+ * @param renewalPeriod from the sending of one renewal to the next; well below {@code ttl}, so that some may fail
  * @param retryCount attempts after a renewal has failed, before the next period
  * @param retryDelay before each of them
  * @param timeout for each command, except an acquisition with a positive timeout of its own. One without a timeout
