@@ -3,18 +3,25 @@ package io.concordat.engine.internal.intake;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.intake.FairQueue.DeficitRoundRobin;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class DeficitRoundRobinTest {
+    private static final int MIB = 1 << 20;
+
     private final DeficitRoundRobin<Tank> turns = new DeficitRoundRobin<>(Tank::new);
     private final Map<String, Long> served = new TreeMap<>();
 
     private static final class Tank extends DeficitRoundRobin.Flow {
         private String name = "";
         private long bytes;
+        private long piece = 1;
+
+        @Override
+        long nextBytes() {
+            return piece;
+        }
 
         @Override
         boolean isEmpty() {
@@ -25,8 +32,18 @@ class DeficitRoundRobinTest {
     private void waits(String name, long bytes) {
         Tank tank = turns.flow(Bytes.utf8(name));
         tank.name = name;
+        turns.waits(tank, tank.isEmpty());
         tank.bytes += bytes;
-        turns.waits(tank, 1);
+    }
+
+    private void largeOnesWait(int flows) {
+        for (int i = 0; i < flows; i++) {
+            Tank tank = turns.flow(Bytes.utf8("large " + i));
+            tank.name = "large " + i;
+            tank.bytes = 1L << 40;
+            tank.piece = MIB;
+            turns.waits(tank, false);
+        }
     }
 
     private String serve(long piece) {
@@ -34,7 +51,7 @@ class DeficitRoundRobinTest {
         assertThat(tank).isNotNull();
         long taken = Math.min(piece, tank.bytes);
         tank.bytes -= taken;
-        tank.credit -= taken;
+        turns.took(tank, taken);
         served.merge(tank.name, taken, Long::sum);
         return tank.name;
     }
@@ -65,11 +82,33 @@ class DeficitRoundRobinTest {
 
     @Test
     void aSmallRequestPassesNewLinesWithLargeOnes() {
-        Tank large = turns.flow(Bytes.utf8("large"));
-        large.bytes = 200_000;
-        turns.waits(large, 200_000);
+        largeOnesWait(1);
         waits("small", 300);
         assertThat(serve(256 << 10)).isEqualTo("small");
+    }
+
+    @Test
+    void aLineThatWasServedLatelyOvertakesAgainAndAgain() {
+        largeOnesWait(32);
+        for (int i = 0; i < 200; i++) {
+            assertThat(serve(MIB)).startsWith("large");
+            waits("small", 10_000);
+            assertThat(serve(MIB)).isEqualTo("small");
+        }
+    }
+
+    @Test
+    void overtakingGainsNoMoreThanAShare() {
+        largeOnesWait(32);
+        Tank greedy = turns.flow(Bytes.utf8("greedy"));
+        while (served.getOrDefault("large 0", 0L) < 20 * MIB) {
+            if (greedy.isEmpty()) {
+                waits("greedy", 30_000);
+                greedy = turns.flow(greedy.id);
+            }
+            serve(MIB);
+        }
+        assertThat(served.get("greedy")).isBetween(5L * MIB, 21L * MIB);
     }
 
     @Test
