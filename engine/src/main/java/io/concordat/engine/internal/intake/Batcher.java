@@ -146,7 +146,7 @@ public final class Batcher {
 
         while (leads() && intake.taken() && protocol.proposable()) {
             // A larger batch would save little, and take so long that Overlap would mistake its time for a queue.
-            boolean full = queue.bytes() >= window.fullBatch(batchBytes / 2).bytes();
+            boolean full = queue.bytes() >= window.nextBatch(batchBytes / 2).bytes();
             boolean room = full
                     ? progress.unsyncedProposals() < MAX_UNSYNCED
                     : progress.unsyncedProposals() < UNSYNCED
@@ -198,7 +198,7 @@ public final class Batcher {
     private List<Entry> nextBatch() {
         List<Entry> batch = new ArrayList<>();
         Work taken = Work.NONE;
-        Work most = window.fullBatch(batchBytes);
+        Work most = window.nextBatch(batchBytes);
         Entry entry = queue.peek(taken);
         while (entry != null
                 && window.fits(taken.plus(entry.work()))
@@ -280,6 +280,9 @@ public final class Batcher {
     /** Refuses bundles that have waited too long. {@code thinQuorum}: every quorum has a frame in transit. */
     public void tick(long now, boolean thinQuorum) {
         window.tick(now, thinQuorum);
+        window.watchLinks(
+                now,
+                thinQuorum || context.votersInTransit().contains(replica.role().leader()));
         if (protocol instanceof RequestWatcher watcher) {
             watcher.fullBatch(window.fullBatch(Integer.MAX_VALUE));
         }

@@ -62,6 +62,51 @@ class WorkWindowTest {
     }
 
     @Test
+    void aFirstBurstGetsOnlyTheRoomThatDecisionsHaveProved() {
+        assertThat(window.nextBatch(64 * MIB).bytes()).isEqualTo(WorkWindow.LEAST_BYTES / 2);
+
+        decideAfter(250, MIB);
+        assertThat(window.nextBatch(64 * MIB).bytes()).isEqualTo(2 * MIB);
+
+        decideAfter(1, MIB);
+        assertThat(window.nextBatch(64 * MIB).bytes())
+                .as("a shaper may have let it pass")
+                .isEqualTo(4 * MIB);
+    }
+
+    @Test
+    void onlyALateDecisionTakesProvedRoomAway() {
+        decideAfter(250, MIB);
+        decideAfter(250, 100);
+        assertThat(window.nextBatch(64 * MIB).bytes()).isEqualTo(2 * MIB);
+
+        decideAfter(4_000, MIB);
+        assertThat(window.nextBatch(64 * MIB).bytes()).isEqualTo(MIB / 4);
+    }
+
+    @Test
+    void aLongTripDoesNotPassForAQueue() {
+        decideAfter(1_200, MIB);
+
+        assertThat(window.nextBatch(64 * MIB).bytes()).isGreaterThan(MIB / 2);
+    }
+
+    @Test
+    void onlyLinksThatHaveBeenFullForAWhileHaveABacklog() {
+        Work pending = new Work(10, 10 * MIB);
+        window.answered(now, 9 * WorkWindow.SLOW_NANOS);
+        window.decided(now, ++index, new Work(1, MIB));
+        window.watchLinks(now, true);
+        assertThat(window.backlogNanos(pending)).as("after a stall").isZero();
+
+        window.watchLinks(now + WorkWindow.BYTES_HORIZON_NANOS, true);
+        assertThat(window.backlogNanos(pending)).isEqualTo(20_000 * MILLI);
+
+        window.watchLinks(now + 2 * WorkWindow.BYTES_HORIZON_NANOS, false);
+        assertThat(window.backlogNanos(pending)).isZero();
+    }
+
+    @Test
     void aSlowGroupLeavesUndecidedWhatItHasDecidedLately() {
         window.tick(now, true);
         window.proposed(now, 1, new Work(1, MIB));
@@ -79,7 +124,10 @@ class WorkWindowTest {
 
     @Test
     void aSlowDiskLimitsTheBytesAsAThinLinkDoes() {
-        window.proposed(now, 1, new Work(1, MIB));
+        decideAfter(1, MIB);
+        now += 2 * WorkWindow.BYTES_HORIZON_NANOS;
+        window.tick(now, false);
+        window.proposed(now, ++index, new Work(1, MIB));
         assertThat(window.hasRoom()).isTrue();
 
         window.tick(now + 1 + WorkWindow.SLOW_NANOS, false);
@@ -127,6 +175,12 @@ class WorkWindowTest {
         assertThat(queuedMillisAfterDecisionsOf(5, 150)).isEqualTo(145);
         now += WorkWindow.FASTEST_MEMORY_NANOS;
         assertThat(queuedMillisAfterDecisionsOf(150)).isZero();
+    }
+
+    private void decideAfter(long millis, long bytes) {
+        window.proposed(now, ++index, new Work(1, bytes));
+        now += millis * MILLI;
+        window.decided(now, index, new Work(1, bytes));
     }
 
     private void execute(int commands, long millis) {
