@@ -188,6 +188,8 @@ class ThinUplinksTest {
     void aPrimaryThatTricklesItsProposalIsReplacedAfterSixteenTimeouts() {
         start("pbft", Map.of());
         ClientSession session = open();
+        // The client now knows that its own link is fast, and does not wait long for the primary.
+        cluster.await(session.submit(Bytes.wrap(new byte[20_000]), TIMEOUT));
         cluster.world.network.limitUplink(1, 15_000);
 
         CompletableFuture<Outcome> outcome = session.submit(Bytes.wrap(new byte[250_000]), CrowdedCluster.LONG);

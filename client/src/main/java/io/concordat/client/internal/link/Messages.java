@@ -128,7 +128,12 @@ public final class Messages {
         return Frame.of(kind, group, Bytes.wrap(header.build().toByteArray()), payload);
     }
 
-    /** An answer with the epoch that its sender names, and how many epochs up to that one its group has skipped. */
+    /**
+     * An answer with the epoch that its sender names, and how many epochs up to that one its group has skipped.
+     *
+     * @param share how many commands the session may have in flight. If there is no room for one, it is 0, or below
+     *     that by the milliseconds that the group's full links need for their backlog
+     */
     public record Received(Answer answer, long epoch, long skipped, OptionalInt share) {
         Received(Answer answer, long epoch) {
             this(answer, epoch, 0, OptionalInt.empty());
@@ -292,8 +297,6 @@ public final class Messages {
             return switch (frame.kind()) {
                 case REPLIES -> {
                     ClientWire.Replies in = Protobuf.decode(ClientWire.Replies.parser(), header);
-                    // Members of release 0.5 name no share, and set no limit.
-                    int share = in.hasShare() && in.getShare() >= 0 ? in.getShare() : Integer.MAX_VALUE;
                     Answer answer = replies(in, frame.joinedPayload(), limits);
                     // A renewal must not take away what the commands of its session have earned.
                     boolean counts =
@@ -303,7 +306,7 @@ public final class Messages {
                             answer,
                             in.getEpoch(),
                             in.getSkipped(),
-                            counts && served ? OptionalInt.of(share) : OptionalInt.empty());
+                            counts && served ? OptionalInt.of(share(in)) : OptionalInt.empty());
                 }
                 case QUERY_REPLY -> {
                     ClientWire.QueryReply in = Protobuf.decode(ClientWire.QueryReply.parser(), header);
@@ -329,6 +332,12 @@ public final class Messages {
                 }
                 default -> throw new MalformedException("a node does not send " + frame.kind() + " to a client");
             };
+        }
+
+        private static int share(ClientWire.Replies in) {
+            // Members of release 0.5 name no share, and set no limit.
+            int commands = in.hasShare() && in.getShare() >= 0 ? in.getShare() : Integer.MAX_VALUE;
+            return commands > 0 ? commands : -Math.max(0, in.getBacklogMillis());
         }
 
         private static Answer replies(ClientWire.Replies in, Bytes payload, Limits limits) throws MalformedException {

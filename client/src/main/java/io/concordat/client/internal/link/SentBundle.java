@@ -33,6 +33,11 @@ public record SentBundle(
         return bundle.encoded().length();
     }
 
+    /** Whether it takes no time worth measuring, even on a thin link. */
+    public boolean isSmall() {
+        return bytes() < TransferTime.LEAST_MEASURED_BYTES;
+    }
+
     public boolean covers(long number) {
         return first() <= number && number <= bundle.lastNumber();
     }
@@ -44,6 +49,11 @@ public record SentBundle(
     public SentBundle restSoon(long now) {
         return new SentBundle(
                 connection, bundle, sentAt, queued, aloneUntil, Math.min(giveUpAt, now + REST_NANOS), true);
+    }
+
+    /** The backups get it at {@code now}, sooner than planned, and have {@code nanos} at most to answer. */
+    public SentBundle copied(long now, long nanos) {
+        return new SentBundle(connection, bundle, sentAt, queued, now, Math.min(giveUpAt, now + nanos), begun);
     }
 
     public SentBundle awaitedAtMost(long nanos) {

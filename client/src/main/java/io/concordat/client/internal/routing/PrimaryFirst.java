@@ -63,6 +63,11 @@ final class PrimaryFirst {
         wakeUp.by(until);
     }
 
+    /** The answer to OPEN names the primary too, so that a large first bundle needs no copies. */
+    void received(int member, Answer.Control reply) {
+        primaryNamedBy.put(member, reply.failure().leader());
+    }
+
     /** One member's answer names its primary. A refusal by the primary makes the bundle go to all members. */
     void received(int member, Answer.Results results) {
         primaryNamedBy.put(member, results.failure().leader());

@@ -143,6 +143,8 @@ final class QuorumConnection implements GroupConnection {
         }
         if (answer instanceof Answer.Results results) {
             primaryFirst.received(member, results);
+        } else if (answer instanceof Answer.Control reply && reply.timeToLive() > 0) {
+            primaryFirst.received(member, reply);
         }
         RequestKey subject = subject(answer);
         if (subject != null && decided.containsKey(subject)) {

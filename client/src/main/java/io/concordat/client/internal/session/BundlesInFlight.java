@@ -27,6 +27,8 @@ final class BundlesInFlight {
     /** Ample for the header and signature of the next bundle, and for a keep-alive beside it. */
     private static final int HEADERS = 1 << 10;
 
+    private static final int CHEAP_BYTES = 128 << 10;
+
     private final ClientContext context;
     private final CommandWindow window;
     private final SessionPace pace;
@@ -62,8 +64,21 @@ final class BundlesInFlight {
 
     /** How many commands the next bundle may take; 0 if none may be sent now. */
     int room() {
-        boolean full = !oldMember && bytes < context.transfers.bytesPerAttempt() && window.hasUnsent(fullBundle());
-        return goBack ? 0 : Math.min(pace.room(awaited, full), roomForReplies());
+        if (goBack || bytes + bytesOfCopies() >= pace.attemptsInFlight() * context.transfers.bytesPerAttempt()) {
+            return 0;
+        }
+        return Math.min(pace.room(awaited, !oldMember && window.hasUnsent(fullBundle())), roomForReplies());
+    }
+
+    /** For the PBFT backups. A bundle behind them would be late too, and be copied in its turn. */
+    private long bytesOfCopies() {
+        long copied = 0;
+        for (SentBundle sent : awaited) {
+            if (sent.connection().node() == GroupConnection.ALL_MEMBERS && sent.aloneUntil() <= context.now()) {
+                copied += sent.bundle().encoded().length();
+            }
+        }
+        return copied * (context.setup.nodes().size() - 1);
     }
 
     /** The end of the session's pause in a crowd. */
@@ -133,17 +148,31 @@ final class BundlesInFlight {
         }
         bytes += size;
         long queued = context.flow.sent(size);
-        long giveUpAt = context.now() + attemptNanos() + context.transfers.beforeCopy(queued);
-        // A repeat may have been executed, and then the primary's answer alone would not be enough.
-        long aloneUntil = bundle.firstNumber() <= lastSent
+        long aloneUntil = leader.primary() == 0 || concernsAllMembers(bundle)
                 ? context.now()
                 : context.transfers.aloneUntil(
-                        context.now(), context.setup.timeouts().alone(), queued, deadline);
+                        context.now(),
+                        context.setup.timeouts().alone(),
+                        queued,
+                        window.timeoutOf(bundle.firstNumber()));
+        // The copies for the backups need some time before they count as in transit.
+        long giveUpAt = Math.max(
+                context.now() + attemptNanos() + context.transfers.beforeCopy(queued),
+                aloneUntil + attemptNanos() / 4 * 3);
         lastSent = Math.max(lastSent, bundle.lastNumber());
         awaited.add(new SentBundle(leader, bundle, context.now(), queued, aloneUntil, giveUpAt, false));
         pace.sent();
         leader.sendCommands(
                 frame(bundle, Math.min(deadline, giveUpAt)), bundle.session(), bundle.firstNumber(), aloneUntil);
+    }
+
+    /**
+     * A repeat may have been executed, and then the primary's answer alone would not be enough. The first bundle tells
+     * the members that have missed OPEN where to answer, unless its copies could fill a thin link.
+     */
+    private boolean concernsAllMembers(Bundle bundle) {
+        return bundle.firstNumber() <= lastSent
+                || (lastSent == 0 && bundle.encoded().length() <= CHEAP_BYTES);
     }
 
     /**
@@ -267,8 +296,15 @@ final class BundlesInFlight {
                 .toList()
                 .forEach(this::giveUp);
         overdue.removeIf(sent -> sent.connection() == connection);
-        // A member that has restarted holds no bundle.
-        awaited.replaceAll(sent -> sent.awaitedAtMost(attemptNanos()));
+        awaited.replaceAll(this::afterLossOfMember);
+    }
+
+    /** A member that has restarted holds no bundle. What a lost primary had alone goes to all members now. */
+    private SentBundle afterLossOfMember(SentBundle sent) {
+        if (sent.aloneUntil() <= context.now()) {
+            return sent.awaitedAtMost(attemptNanos());
+        }
+        return sent.connection().primary() == 0 ? sent.copied(context.now(), attemptNanos()) : sent;
     }
 
     /** Gives up what waits at other nodes than {@code leader}. */

@@ -109,14 +109,35 @@ class PrimaryFirstTest {
     }
 
     @Test
-    void thePrimaryHasALargeCommandAloneForLongerButAtMostASecond() {
+    void thePrimaryHasALargeCommandAloneForLongerButAtMostASecondOnALinkThatWasFast() {
         names(1, 2);
         names(3, 2);
+        transfers.waited(1 << 20, SECOND / 100, SECOND, 2, 0);
         send("a", 1, 1 << 20, Long.MAX_VALUE);
         runtime.run(Duration.ofMillis(999));
         assertThat(received).containsExactly("2 receives a");
         runtime.run(Duration.ofMillis(1));
         assertThat(received).hasSize(4);
+    }
+
+    @Test
+    void onAnUnknownLinkThePrimaryHasALargeCommandForHalfOfItsTimeout() {
+        assertThat(transfers.aloneUntil(0, ALONE.toNanos(), 1 << 20, 10 * SECOND))
+                .isEqualTo(5 * SECOND);
+        assertThat(transfers.aloneUntil(0, ALONE.toNanos(), 32 << 10, 10 * SECOND))
+                .isEqualTo(SECOND);
+        assertThat(transfers.aloneUntil(0, ALONE.toNanos(), 10_000, 10 * SECOND))
+                .isEqualTo(ALONE.toNanos());
+    }
+
+    @Test
+    void theAnswersToOpenNameThePrimary() {
+        for (int member : List.of(1, 3)) {
+            primaryFirst.received(
+                    member, new Answer.Control(SESSION, 1, 0, SECOND, new Answer.Failure("", "", 2, false)));
+        }
+        send("a", 1);
+        assertThat(received).containsExactly("2 receives a");
     }
 
     @Test
@@ -135,7 +156,7 @@ class PrimaryFirstTest {
         names(1, 2);
         names(3, 2);
         transfers.waited(20_000, 9 * SECOND, 10 * SECOND, 1, 0);
-        send("a", 1, 20_000, runtime.clock().monotonicNanos() + 10 * SECOND);
+        send("a", 1, 20_000, 10 * SECOND);
         runtime.run(Duration.ofMillis(4_999));
         assertThat(received).containsExactly("2 receives a");
         runtime.run(Duration.ofMillis(1));
@@ -206,8 +227,8 @@ class PrimaryFirstTest {
         send(text, first, 0, Long.MAX_VALUE);
     }
 
-    private void send(String text, long first, int bytes, long deadline) {
-        long until = transfers.aloneUntil(runtime.clock().monotonicNanos(), ALONE.toNanos(), bytes, deadline);
+    private void send(String text, long first, int bytes, long timeout) {
+        long until = transfers.aloneUntil(runtime.clock().monotonicNanos(), ALONE.toNanos(), bytes, timeout);
         primaryFirst.send(Frame.of(Frame.Kind.BUNDLE, 0, Bytes.utf8(text), Bytes.EMPTY), SESSION, first, until);
     }
 
