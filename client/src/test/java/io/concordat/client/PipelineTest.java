@@ -166,7 +166,12 @@ class PipelineTest {
         assertThat(nodes.arrived).extracting(a -> a.bundle().count()).containsExactly(1_000, 501);
         nodes.execute(nodes.next());
         world.settle();
-        assertThat(nodes.arrived.get(1).bundle().firstNumber()).isEqualTo(1_502);
+        assertThat(nodes.arrived)
+                .as("the link has yet to show that it carries so much")
+                .hasSize(1);
+        nodes.execute(nodes.next());
+        world.settle();
+        assertThat(nodes.arrived.get(0).bundle().firstNumber()).isEqualTo(1_502);
         ClientFixture.assertRefused(session.submit(Bytes.wrap(new byte[300_000]), ClientFixture.LONG), "MALFORMED");
     }
 

@@ -277,12 +277,9 @@ public final class Batcher {
         custody.snapshotInstalled();
     }
 
-    /** Refuses bundles that have waited too long. {@code thinQuorum}: every quorum has a frame in transit. */
-    public void tick(long now, boolean thinQuorum) {
-        window.tick(now, thinQuorum);
-        window.watchLinks(
-                now,
-                thinQuorum || context.votersInTransit().contains(replica.role().leader()));
+    /** Refuses bundles that have waited too long. {@code thinLinks}: as in {@link WorkWindow#tick}. */
+    public void tick(long now, boolean thinLinks) {
+        window.tick(now, thinLinks);
         if (protocol instanceof RequestWatcher watcher) {
             watcher.fullBatch(window.fullBatch(Integer.MAX_VALUE));
         }

@@ -96,13 +96,13 @@ class WorkWindowTest {
         Work pending = new Work(10, 10 * MIB);
         window.answered(now, 9 * WorkWindow.SLOW_NANOS);
         window.decided(now, ++index, new Work(1, MIB));
-        window.watchLinks(now, true);
+        window.tick(now, true);
         assertThat(window.backlogNanos(pending)).as("after a stall").isZero();
 
-        window.watchLinks(now + WorkWindow.BYTES_HORIZON_NANOS, true);
+        window.tick(now + WorkWindow.BYTES_HORIZON_NANOS, true);
         assertThat(window.backlogNanos(pending)).isEqualTo(20_000 * MILLI);
 
-        window.watchLinks(now + 2 * WorkWindow.BYTES_HORIZON_NANOS, false);
+        window.tick(now + 2 * WorkWindow.BYTES_HORIZON_NANOS, false);
         assertThat(window.backlogNanos(pending)).isZero();
     }
 
