@@ -218,6 +218,13 @@ final class FakeNodes implements ClientDialer {
         return arrived.remove(0);
     }
 
+    /** Answers OPEN as nodes do from engine revision 4 on. */
+    void grant(Arrived open, int leader) {
+        Bytes life = new ByteWriter(Long.BYTES).u64(ClientFixture.TTL.toNanos()).toBytes();
+        open.wire.say(
+                Frame.of(Frame.Kind.REPLIES, 0, head(open).setLeader(leader).build(), life));
+    }
+
     void accept(Arrived what) {
         what.wire.say(Frame.of(Frame.Kind.REPLIES, 0, head(what).build(), Bytes.EMPTY));
     }

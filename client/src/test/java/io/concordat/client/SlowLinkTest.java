@@ -10,6 +10,7 @@ import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,6 +19,26 @@ class SlowLinkTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration MANY_ATTEMPTS = Duration.ofSeconds(9);
     private static final Duration ONE_ATTEMPT = Duration.ofNanos(ClientSetup.Timeouts.DEFAULTS.attempt());
+
+    @Test
+    void aLargeFirstCommandGoesToThePrimaryAloneAndAKeepAliveToAllMembers() {
+        ClientFixture pbft = new ClientFixture(7, Limits.DEFAULTS, List.of(1, 2, 3, 4), ReplyRule.MATCHING);
+        pbft.nodes.opens = false;
+        CompletableFuture<ClientSession> opening = pbft.client.openSession(Duration.ofMinutes(1), ClientFixture.LONG);
+        pbft.settle();
+        while (!pbft.nodes.arrived.isEmpty()) {
+            pbft.nodes.grant(pbft.nodes.next(), 2);
+        }
+        pbft.settle();
+
+        CompletableFuture<?> unused = opening.join().submit(Bytes.wrap(new byte[200_000]), ClientFixture.LONG);
+        pbft.settle();
+
+        assertThat(pbft.nodes.arrived)
+                .extracting(each -> each.node() + " " + each.bundle().kind())
+                .containsExactlyInAnyOrder(
+                        "2 COMMANDS", "1 KEEP_ALIVE", "2 KEEP_ALIVE", "3 KEEP_ALIVE", "4 KEEP_ALIVE");
+    }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

@@ -166,13 +166,17 @@ final class BundlesInFlight {
                 frame(bundle, Math.min(deadline, giveUpAt)), bundle.session(), bundle.firstNumber(), aloneUntil);
     }
 
-    /**
-     * A repeat may have been executed, and then the primary's answer alone would not be enough. The first bundle tells
-     * the members that have missed OPEN where to answer, unless its copies could fill a thin link.
-     */
+    /** A repeat may have been executed, and then the primary's answer alone would not be enough. */
     private boolean concernsAllMembers(Bundle bundle) {
-        return bundle.firstNumber() <= lastSent
-                || (lastSent == 0 && bundle.encoded().length() <= CHEAP_BYTES);
+        return bundle.firstNumber() <= lastSent || (bundle.firstNumber() == 1 && !isTooLargeToIntroduce(bundle));
+    }
+
+    /**
+     * The first bundle tells the members that have missed OPEN where to answer. If its copies could fill a thin link,
+     * the session must do that with a keep-alive.
+     */
+    static boolean isTooLargeToIntroduce(Bundle bundle) {
+        return bundle.firstNumber() == 1 && bundle.encoded().length() > CHEAP_BYTES;
     }
 
     /**
