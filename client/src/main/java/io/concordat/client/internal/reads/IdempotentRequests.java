@@ -318,7 +318,7 @@ public final class IdempotentRequests {
     private long connectionBytes(int node) {
         boolean slow = answerNanos > RollCall.SILENCE_NANOS;
         long most = context.setup.limits().connectionOutboundBytes() / (slow ? 4 : 1);
-        return paced && node == 0 ? (long) Math.min(most, 2 * rate.mostBytes()) : most;
+        return paced && node == 0 ? Math.min(most, (long) (2 * rate.mostBytes())) : most;
     }
 
     /** How much longer than usual an answer may take, behind those that are expected before it. */
