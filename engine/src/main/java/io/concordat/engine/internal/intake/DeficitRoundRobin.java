@@ -77,6 +77,10 @@ final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
         }
     }
 
+    boolean hasHurried() {
+        return !hurried.isEmpty();
+    }
+
     private void enterRound(L flow) {
         if (!flow.inRound) {
             flow.inRound = true;

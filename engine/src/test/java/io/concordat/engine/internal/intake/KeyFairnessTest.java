@@ -71,6 +71,23 @@ class KeyFairnessTest {
     }
 
     @Test
+    void aKeyWithABacklogOfInventedSessionsOvertakesNobody() {
+        for (int i = 0; i < 50; i++) {
+            send("flood", 1);
+        }
+        for (int i = 0; i < 20; i++) {
+            // The flood has a turn, which leaves it some credit.
+            queue.take();
+            queue.take();
+            send("flood", 1);
+            send("flood", 1);
+            Entry correct = send("correct", 1);
+
+            assertThat(queue.take()).isSameAs(correct);
+        }
+    }
+
+    @Test
     void inventedSessionsShrinkNoShareOfAnotherKey() throws IOException {
         for (int i = 0; i < 300; i++) {
             send("flood", 1);
