@@ -6,7 +6,6 @@ import io.concordat.transport.Frame;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -155,9 +154,13 @@ public final class OutboundQueue {
             ByteBuf before = last;
             last = next(room);
             room -= last.readableBytes();
-            channel.write(before)
-                    .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE)
-                    .addListener(done -> progressed());
+            channel.write(before).addListener(done -> {
+                // A connection that has ended has no handlers left, and Netty would log the failure of each slice.
+                if (!done.isSuccess() && channel.isRegistered()) {
+                    channel.pipeline().fireExceptionCaught(done.cause());
+                }
+                progressed();
+            });
         }
         // A frame stays in the heap until its last slice has left.
         long leaving = encoded.isEmpty() ? encodedBytes : 0;
