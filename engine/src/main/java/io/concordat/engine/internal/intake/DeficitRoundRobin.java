@@ -3,9 +3,12 @@ package io.concordat.engine.internal.intake;
 import io.concordat.bytes.Bytes;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +32,12 @@ final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
     /** An empty flow stays until it has repaid its debt. */
     private final Deque<L> round = new ArrayDeque<>();
 
-    private final Deque<L> hurried = new ArrayDeque<>();
+    private final Queue<L> hurried =
+            new PriorityQueue<>(Comparator.<L>comparingLong(flow -> flow.due).thenComparingLong(flow -> flow.arrival));
+    /** The bytes that hurried flows have taken in all. */
+    private long clock;
+
+    private long arrivals;
     private long overtaken;
     private long deepestDebt;
 
@@ -38,6 +46,10 @@ final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
         Bytes id = Bytes.EMPTY;
         boolean hurried;
         boolean inRound;
+        /** When its piece would be through if all hurried flows had equal parts, so that the smallest is the first. */
+        long due;
+
+        long arrival;
         long credit = QUANTUM;
 
         abstract boolean isEmpty();
@@ -68,11 +80,16 @@ final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
     }
 
     /** {@code flow} has another piece. If it is {@code urgent}, the flow overtakes while its pieces are small. */
-    void waits(L flow, boolean urgent) {
-        if (urgent && !flow.hurried) {
+    void waits(L flow, long bytes, boolean urgent) {
+        if (flow.hurried) {
+            return;
+        }
+        if (urgent) {
             flow.hurried = true;
-            hurried.addLast(flow);
-        } else if (!flow.hurried) {
+            flow.due = clock + bytes * (hurried.size() + 1);
+            flow.arrival = ++arrivals;
+            hurried.add(flow);
+        } else {
             enterRound(flow);
         }
     }
@@ -84,26 +101,30 @@ final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
     private void enterRound(L flow) {
         if (!flow.inRound) {
             flow.inRound = true;
-            round.addLast(flow);
+            toEndOfRound(flow);
         }
+    }
+
+    private void toEndOfRound(L flow) {
+        flow.credit = Math.min(QUANTUM, flow.credit + QUANTUM);
+        round.addLast(flow);
     }
 
     /** The flow whose turn it is; null when none waits. */
     @Nullable
     L next() {
         while (!hurried.isEmpty() || !round.isEmpty()) {
-            L flow = (isOvertaking() ? hurried : round).getFirst();
+            L flow = (isOvertaking() ? hurried : round).element();
             if (isOvertaking()) {
                 if (!flow.isEmpty() && flow.credit > -deepestDebt && flow.nextBytes() <= QUANTUM) {
                     return flow;
                 }
-                hurried.removeFirst().hurried = false;
+                hurried.remove().hurried = false;
                 enterRound(flow);
             } else if (!flow.isEmpty() && flow.credit > 0) {
                 return flow;
             } else if (flow.credit < QUANTUM) {
-                flow.credit = Math.min(QUANTUM, flow.credit + QUANTUM);
-                round.addLast(round.removeFirst());
+                toEndOfRound(round.removeFirst());
             } else {
                 round.removeFirst().inRound = false;
                 if (!flow.hurried) {
@@ -123,6 +144,10 @@ final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
         flow.credit -= bytes;
         if (isOvertaking()) {
             overtaken = Math.min(LEAD * QUANTUM, overtaken + bytes);
+            clock += bytes;
+            hurried.remove().hurried = false;
+            long following = flow.isEmpty() ? Long.MAX_VALUE : flow.nextBytes();
+            waits(flow, following, following <= QUANTUM);
         } else {
             overtaken = Math.max(0, overtaken - LEAD * bytes);
             deepestDebt = Math.max(deepestDebt, -flow.credit);

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.intake;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ class DeficitRoundRobinTest {
     private void waits(String name, long bytes) {
         Tank tank = turns.flow(Bytes.utf8(name));
         tank.name = name;
-        turns.waits(tank, tank.isEmpty());
+        turns.waits(tank, Math.min(bytes, 32 << 10), tank.isEmpty());
         tank.bytes += bytes;
     }
 
@@ -42,7 +43,7 @@ class DeficitRoundRobinTest {
             tank.name = "large " + i;
             tank.bytes = 1L << 40;
             tank.piece = MIB;
-            turns.waits(tank, false);
+            turns.waits(tank, MIB, false);
         }
     }
 
@@ -95,6 +96,30 @@ class DeficitRoundRobinTest {
             waits("small", 10_000);
             assertThat(serve(MIB)).isEqualTo("small");
         }
+    }
+
+    @Test
+    void aTinyPieceAlsoOvertakesThoseThatAreJustSmallEnoughToOvertake() {
+        for (int i = 0; i < 48; i++) {
+            waits("crowd " + i, 30_000);
+        }
+        serve(MIB);
+
+        waits("tiny", 200);
+
+        assertThat(serve(MIB)).isEqualTo("tiny");
+    }
+
+    @Test
+    void overtakingFlowsTakeTurnsWithEachOther() {
+        largeOnesWait(1);
+        serve(MIB);
+        waits("greedy", 10 * MIB);
+        serve(30_000);
+
+        waits("tiny", 200);
+
+        assertThat(List.of(serve(30_000), serve(30_000))).contains("tiny");
     }
 
     @Test
