@@ -75,13 +75,25 @@ class WorkWindowTest {
     }
 
     @Test
-    void onlyALateDecisionTakesProvedRoomAway() {
+    void aSmallBatchTakesNoProvedRoomAwayButALateOneDoes() {
         decideAfter(250, MIB);
-        decideAfter(250, 100);
+        decideAfter(1, 100);
         assertThat(window.nextBatch(64 * MIB).bytes()).isEqualTo(2 * MIB);
 
         decideAfter(4_000, MIB);
         assertThat(window.nextBatch(64 * MIB).bytes()).isEqualTo(MIB / 4);
+    }
+
+    @Test
+    void roomThatIsNotUsedMustBeProvedAgain() {
+        window.tick(now, false);
+        decideAfter(1, MIB);
+        window.tick(now + WorkWindow.BYTES_HORIZON_NANOS, false);
+        assertThat(window.nextBatch(64 * MIB).bytes()).isEqualTo(4 * MIB);
+
+        window.tick(now + 2 * WorkWindow.BYTES_HORIZON_NANOS, false);
+
+        assertThat(window.nextBatch(64 * MIB).bytes()).isEqualTo(WorkWindow.LEAST_BYTES / 2);
     }
 
     @Test
@@ -107,33 +119,46 @@ class WorkWindowTest {
     }
 
     @Test
-    void aSlowGroupLeavesUndecidedWhatItHasDecidedLately() {
-        window.tick(now, true);
-        window.proposed(now, 1, new Work(1, MIB));
+    void aLeaderLeavesUndecidedWhatItsDecisionsHaveProved() {
+        window.proposed(now, ++index, new Work(1, MIB));
         assertThat(window.hasRoom()).isFalse();
 
-        window.decided(now, 1, new Work(1, MIB));
-        window.proposed(now, 2, new Work(1, MIB / 2));
+        now += 500 * MILLI;
+        window.decided(now, index, new Work(1, MIB));
+        window.proposed(now, ++index, new Work(1, MIB));
         assertThat(window.hasRoom()).isTrue();
+        window.proposed(now, ++index, new Work(1, MIB));
+        assertThat(window.hasRoom()).isFalse();
+    }
+
+    @Test
+    void aSlowGroupExpectsBatchesOfHalfOfWhatItHasDecidedLately() {
+        window.tick(now, true);
+        window.decided(now, 1, new Work(1, MIB));
         assertThat(window.fullBatch(MIB).bytes()).isEqualTo(MIB / 2);
 
         window.tick(now + 1 + WorkWindow.BYTES_HORIZON_NANOS, false);
-        assertThat(window.hasRoom()).isFalse();
         assertThat(window.fullBatch(MIB).bytes()).isEqualTo(WorkWindow.LEAST_BYTES / 2);
     }
 
     @Test
     void aSlowDiskLimitsTheBytesAsAThinLinkDoes() {
-        decideAfter(1, MIB);
-        now += 2 * WorkWindow.BYTES_HORIZON_NANOS;
-        window.tick(now, false);
-        window.proposed(now, ++index, new Work(1, MIB));
-        assertThat(window.hasRoom()).isTrue();
+        window.proposed(now, 1, new Work(1, MIB));
 
         window.tick(now + 1 + WorkWindow.SLOW_NANOS, false);
 
         assertThat(window.hasRoom()).isFalse();
         assertThat(window.capacity(new Work(64, MIB))).isEqualTo(8);
+    }
+
+    @Test
+    void theTimeThatEvenAnEmptyBatchTakesDoesNotSlowTheGrowth() {
+        decideAfter(900, 100);
+        decideAfter(900, 100);
+
+        decideAfter(950, MIB);
+
+        assertThat(window.nextBatch(64 * MIB).bytes()).isEqualTo(4 * MIB);
     }
 
     @Test
