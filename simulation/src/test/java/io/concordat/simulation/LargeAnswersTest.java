@@ -74,6 +74,23 @@ class LargeAnswersTest {
         assertThat(failures).containsOnly("BUSY");
     }
 
+    @Test
+    void aRoundTripOfHalfTheTimeoutDoesNotPassForAThinLink() {
+        start("raft", 1);
+        clients = List.of(connect(0).within(Duration.ofSeconds(1)));
+        int machine = world.machines.client(0);
+        CompletableFuture<?> unused = submit(clients.get(0), 0);
+        world.nodes.forEach(node -> world.network.link(node.number, machine).distance(250 * MILLI, 0));
+        world.nodes.forEach(node -> world.network.link(machine, node.number).distance(250 * MILLI, 0));
+        pass(10_000);
+        keepAsking("command", 25, 20_000);
+        pass(10_000);
+        failures.clear();
+
+        assertThat(partOfLinkDuring(10)).isGreaterThan(8);
+        assertThat(failures).isEmpty();
+    }
+
     /** The answers of the first burst take 24 s, and each is late. */
     @Test
     void readsGoOnOneAtATimeIfNoAnswerHasShownItsSize() {

@@ -1,10 +1,12 @@
 package io.concordat.client.internal.link;
 
+import java.util.function.LongBinaryOperator;
+
 /**
  * Paces small requests whose answers fill a link, which no member can measure. Answers queue on their connection, so
  * if a client asks for more than arrives within its timeout, soon every answer is late. It therefore keeps in flight
- * what has lately arrived in a fifth of the timeout. The other requests wait in the client, where they can still be
- * refused.
+ * what has lately arrived in a fifth of the timeout, and more on a long trip. The other requests wait in the client,
+ * where they can still be refused.
  *
  * <p>A crowd can overload a link with one request of each client. Their answers share the link, so all are late
  * together. Random pauses let the clients take turns. Confined to the client's loop.
@@ -22,6 +24,8 @@ public final class AnswerRate {
     private static final int MOST_MISSES = 3;
 
     private final ClientContext context;
+    /** For how long answers may be awaited at once, from the timeout and the fastest trip. */
+    private final LongBinaryOperator timeInFlight;
 
     // Sums, in which each arrival counts half as much as the next.
     private double answers;
@@ -36,8 +40,23 @@ public final class AnswerRate {
     private long missedAt = Long.MIN_VALUE;
     private long turnAt = Long.MIN_VALUE;
 
-    public AnswerRate(ClientContext context) {
+    private AnswerRate(ClientContext context, LongBinaryOperator timeInFlight) {
         this.context = context;
+        this.timeInFlight = timeInFlight;
+    }
+
+    /** These are always paced. With less than a trip, the limit would shrink in every round, even on a fast link. */
+    public static AnswerRate ofCommands(ClientContext context) {
+        return new AnswerRate(
+                context,
+                (timeout, trip) ->
+                        Math.max(trip / 2 * 3, Math.min(timeout / PARTS_OF_TIMEOUT + 2 * trip, timeout / 4 * 3)));
+    }
+
+    /** These are paced only once the link has proved too thin, and then even the fastest answer may have queued. */
+    public static AnswerRate ofReads(ClientContext context) {
+        return new AnswerRate(
+                context, (timeout, trip) -> timeout / PARTS_OF_TIMEOUT + Math.min(trip, timeout / PARTS_OF_TIMEOUT));
     }
 
     /** {@code count} answers of {@code size} bytes in all have arrived. Their requests left at {@code sentAt}. */
@@ -49,7 +68,7 @@ public final class AnswerRate {
         lastAt = now;
         // Answers that travel fill no queue, so a distant client needs more.
         fastestNanos = Math.min(fastestNanos, now - sentAt);
-        allowedNanos = timeout / PARTS_OF_TIMEOUT + Math.min(fastestNanos, timeout / PARTS_OF_TIMEOUT);
+        allowedNanos = timeInFlight.applyAsLong(timeout, fastestNanos);
         if (now - sentAt < timeout) {
             misses = Math.max(0, misses - 1);
         } else if (size >= LEAST_MEASURED_BYTES) {
@@ -90,6 +109,6 @@ public final class AnswerRate {
 
     /** As {@link #mostBytes}, in answers of the recent size. */
     public int mostAnswers() {
-        return bytes == 0 ? Integer.MAX_VALUE : (int) Math.ceil(mostBytes() * answers / bytes);
+        return bytes == 0 ? Integer.MAX_VALUE : (int) Math.max(1, mostBytes() * answers / bytes);
     }
 }

@@ -56,6 +56,11 @@ public final class FlowControl {
         return false;
     }
 
+    /** The bytes that all sessions have in flight. */
+    public long inFlight() {
+        return inFlight;
+    }
+
     public boolean isWaiting(Runnable session) {
         return waiting.contains(session);
     }

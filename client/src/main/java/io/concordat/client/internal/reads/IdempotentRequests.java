@@ -141,7 +141,7 @@ public final class IdempotentRequests {
         this.connections = connections;
         this.backoff = new Backoff(context.setup.timeouts().firstBackoff(), context.random);
         this.expected = new ExpectedAnswers(context);
-        this.rate = new AnswerRate(context);
+        this.rate = AnswerRate.ofReads(context);
         this.wakeUp = new WakeUp(context.loop, context.clock, this::tick);
     }
 
@@ -369,7 +369,9 @@ public final class IdempotentRequests {
             call.heldBack = true;
             return;
         }
-        if (call.heldBack && call.request.deadline - now < Math.min(2 * answerNanos, now - call.beganAt)) {
+        if (call.heldBack
+                && call.request.deadline - now < Math.min(2 * answerNanos, now - call.beganAt)
+                && isOverloadedFor(call)) {
             // Under a lasting overload, every read would leave just before its deadline, and be answered for nobody.
             remove(call.id);
             timedOut(call);
@@ -591,9 +593,12 @@ public final class IdempotentRequests {
                 || (paced && rate.explainsWaitSince(call.beganAt));
     }
 
-    /** The answer is still on the link, and the next reads are probably of the same kind. */
+    /**
+     * The answer is still on the link, and the next reads are probably of the same kind. But large commands also count
+     * as in transit, even during an outage.
+     */
     private void missed(Call call) {
-        if (isPaceable(call)) {
+        if (isPaceable(call) && context.flow.inFlight() < AnswerRate.LEAST_MEASURED_BYTES) {
             if (expected.bytes() < AnswerRate.LEAST_MEASURED_BYTES) {
                 expected.assumeLarge();
             }
