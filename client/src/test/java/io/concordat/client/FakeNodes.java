@@ -26,6 +26,9 @@ final class FakeNodes implements ClientDialer {
     /** What each node names as the share of a session. */
     final Map<Integer, Integer> shares = new TreeMap<>();
 
+    /** What each node names as the backlog of the links. */
+    final Map<Integer, Integer> backlogMillis = new TreeMap<>();
+
     private final VirtualRuntime runtime;
     private final List<Wire> wires = new ArrayList<>();
     final List<Arrived> arrived = new ArrayList<>();
@@ -322,7 +325,7 @@ final class FakeNodes implements ClientDialer {
         Bundle bundle = what.bundle();
         ClientWire.Replies.Builder offer = ClientWire.Replies.newBuilder();
         if (shares.containsKey(what.node())) {
-            offer.setShare(shares.get(what.node()));
+            offer.setShare(shares.get(what.node())).setBacklogMillis(backlogMillis.getOrDefault(what.node(), 0));
         }
         return new Head(offer.setSession(ByteString.copyFrom(bundle.session().toArray()))
                 .setFirstNumber(bundle.firstNumber())

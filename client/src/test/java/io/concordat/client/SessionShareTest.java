@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +63,32 @@ class SessionShareTest {
                         .filter(outcome -> outcome.getNow(null) instanceof Outcome.Reply)
                         .count())
                 .isEqualTo(100_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 20000, false", "2, 20000, true", "2, 100, false"})
+    void aBacklogThatTwoMembersNameMakesASessionOfLargeCommandsPause(int members, int bytes, boolean pauses) {
+        ClientFixture world = new ClientFixture(7, Limits.DEFAULTS, List.of(1, 2, 3, 4), ReplyRule.MATCHING);
+        world.nodes.shares.putAll(Map.of(1, 0, 2, 0, 3, 0, 4, 0));
+        ClientSession session = world.openSession();
+        IntStream.rangeClosed(1, members).forEach(node -> world.nodes.backlogMillis.put(node, 20_000));
+
+        answerAfter(world, 100, List.of(session.submit(Bytes.wrap(new byte[bytes]), Duration.ofSeconds(10))));
+
+        assertThat(millisUntilItSends(world, session) > 1_000).isEqualTo(pauses);
+    }
+
+    @Test
+    void oneOfTheFirstTwoMembersThatAnswerCannotMakeASessionPause() {
+        ClientFixture world = new ClientFixture(7, Limits.DEFAULTS, List.of(1, 2, 3, 4), ReplyRule.MATCHING);
+        world.nodes.down.addAll(List.of(3, 4));
+        world.nodes.shares.putAll(Map.of(1, 0, 2, 10));
+        world.nodes.backlogMillis.put(1, Integer.MAX_VALUE);
+        ClientSession session = world.openSession();
+
+        answerAfter(world, 100, List.of(session.submit(Bytes.wrap(new byte[20_000]), Duration.ofSeconds(10))));
+
+        assertThat(millisUntilItSends(world, session)).isLessThan(100);
     }
 
     /** A group that has just stalled names no share, as if it were crowded. */

@@ -93,6 +93,19 @@ class SharedLinksTest {
         assertThat(answeredAt.size() * 100_000L).isGreaterThan(20 * MEGABIT * 3 / 4);
     }
 
+    @Test
+    void aSilentPrimaryIsReplacedWhileTheClientStillWithholdsALargeCommand() {
+        start("pbft");
+        ClientSession session = open(cluster.client(GROUP));
+        cluster.await(session.submit(Bytes.EMPTY, TIMEOUT)).orThrow();
+        cluster.world.network.silence(cluster.member(2).host.metrics(GROUP).getLeader());
+
+        CompletableFuture<Outcome> outcome = session.submit(Bytes.wrap(new byte[200_000]), TIMEOUT);
+
+        assertThat(cluster.millisUntil("it is answered", outcome::isDone)).isLessThan(3_000);
+        assertThat(outcome.join()).isInstanceOf(Outcome.Reply.class);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {4_000, 10_000, 60_000})
     void aPrimaryHidesALargeCommandForAtMostHalfOfItsTimeout(int timeoutMillis) {

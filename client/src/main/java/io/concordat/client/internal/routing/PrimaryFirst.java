@@ -63,9 +63,13 @@ final class PrimaryFirst {
         wakeUp.by(until);
     }
 
-    /** The answer to OPEN names the primary too, so that a large first bundle needs no copies. */
+    /**
+     * The answer to OPEN names the primary too, so that a large first bundle needs no copies. That to a keep-alive may
+     * show that a withheld bundle waits at a former primary.
+     */
     void received(int member, Answer.Control reply) {
         primaryNamedBy.put(member, reply.failure().leader());
+        primary().ifPresent(present -> sendToOthers((sending, kept) -> kept.primary() != present.node()));
     }
 
     /** One member's answer names its primary. A refusal by the primary makes the bundle go to all members. */

@@ -143,7 +143,7 @@ final class QuorumConnection implements GroupConnection {
         }
         if (answer instanceof Answer.Results results) {
             primaryFirst.received(member, results);
-        } else if (answer instanceof Answer.Control reply && reply.timeToLive() > 0) {
+        } else if (answer instanceof Answer.Control reply) {
             primaryFirst.received(member, reply);
         }
         RequestKey subject = subject(answer);

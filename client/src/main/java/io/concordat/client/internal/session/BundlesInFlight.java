@@ -55,7 +55,7 @@ final class BundlesInFlight {
         this.context = context;
         this.window = window;
         this.pace = pace;
-        this.replies = new AnswerRate(context);
+        this.replies = AnswerRate.ofCommands(context);
     }
 
     boolean isEmpty() {
@@ -139,8 +139,13 @@ final class BundlesInFlight {
         }
     }
 
-    /** {@code deadline}: when the last caller stops waiting. */
-    void send(GroupConnection leader, Bundle bundle, long deadline) {
+    /**
+     * Returns whether the PBFT backups need a keep-alive in place of the bundle: to learn where to answer, or to notice
+     * a silent primary while the client only guesses how long its upload takes.
+     *
+     * @param deadline when the last caller stops waiting
+     */
+    boolean send(GroupConnection leader, Bundle bundle, long deadline) {
         repeatToNewVoters();
         int size = bundle.encoded().length();
         if (size >= fullBundle()) {
@@ -160,23 +165,21 @@ final class BundlesInFlight {
                 context.now() + attemptNanos() + context.transfers.beforeCopy(queued),
                 aloneUntil + attemptNanos() / 4 * 3);
         lastSent = Math.max(lastSent, bundle.lastNumber());
-        awaited.add(new SentBundle(leader, bundle, context.now(), queued, aloneUntil, giveUpAt, false));
+        SentBundle sent = new SentBundle(leader, bundle, context.now(), queued, aloneUntil, giveUpAt, false);
+        awaited.add(sent);
         pace.sent();
         leader.sendCommands(
                 frame(bundle, Math.min(deadline, giveUpAt)), bundle.session(), bundle.firstNumber(), aloneUntil);
-    }
-
-    /** A repeat may have been executed, and then the primary's answer alone would not be enough. */
-    private boolean concernsAllMembers(Bundle bundle) {
-        return bundle.firstNumber() <= lastSent || (bundle.firstNumber() == 1 && !isTooLargeToIntroduce(bundle));
+        return aloneUntil > context.now() && !sent.isSmall() && (sent.first() == 1 || !context.transfers.isMeasured());
     }
 
     /**
-     * The first bundle tells the members that have missed OPEN where to answer. If its copies could fill a thin link,
-     * the session must do that with a keep-alive.
+     * A repeat may have been executed, and then the primary's answer alone would not be enough. The first bundle tells
+     * the members that have missed OPEN where to answer, unless its copies could fill a thin link.
      */
-    static boolean isTooLargeToIntroduce(Bundle bundle) {
-        return bundle.firstNumber() == 1 && bundle.encoded().length() > CHEAP_BYTES;
+    private boolean concernsAllMembers(Bundle bundle) {
+        return bundle.firstNumber() <= lastSent
+                || (lastSent == 0 && bundle.encoded().length() <= CHEAP_BYTES);
     }
 
     /**
