@@ -137,6 +137,15 @@ class ThinUplinksTest {
             assertThat(outcomes).allMatch(outcome -> outcome.getNow(null) instanceof Outcome.Reply);
             cluster.pass(3_000);
         }
+        // The share that this answer names must leave room for the burst.
+        ClientSession session = sessions.get(0);
+        cluster.await(session.submit(Bytes.wrap(new byte[50_000]), TIMEOUT)).orThrow();
+        List<CompletableFuture<Outcome>> outcomes = Stream.generate(
+                        () -> session.submit(Bytes.wrap(new byte[10_000]), TIMEOUT))
+                .limit(30)
+                .toList();
+        cluster.pass(150);
+        assertThat(outcomes).allMatch(outcome -> outcome.getNow(null) instanceof Outcome.Reply);
     }
 
     @Test
