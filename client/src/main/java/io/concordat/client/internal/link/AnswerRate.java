@@ -12,11 +12,8 @@ import java.util.function.LongBinaryOperator;
  * together. Random pauses let the clients take turns. Confined to the client's loop.
  */
 public final class AnswerRate {
-    /** The time for fewer bytes says nothing about the link. */
-    public static final int LEAST_MEASURED_BYTES = 16 << 10;
-
     /** So much may always be in flight, or the next answers would be too small to be measured. */
-    private static final int LEAST_BYTES = 4 * LEAST_MEASURED_BYTES;
+    private static final int LEAST_BYTES = 4 * TransferTime.LEAST_MEASURED_BYTES;
 
     private static final int PARTS_OF_TIMEOUT = 5;
 
@@ -71,7 +68,7 @@ public final class AnswerRate {
         allowedNanos = timeInFlight.applyAsLong(timeout, fastestNanos);
         if (now - sentAt < timeout) {
             misses = Math.max(0, misses - 1);
-        } else if (size >= LEAST_MEASURED_BYTES) {
+        } else if (size >= TransferTime.LEAST_MEASURED_BYTES) {
             missed(sentAt, timeout);
         }
     }
@@ -102,7 +99,7 @@ public final class AnswerRate {
 
     /** How many bytes of answers may be awaited at once. Without large answers, there is no limit. */
     public double mostBytes() {
-        return bytes < LEAST_MEASURED_BYTES
+        return bytes < TransferTime.LEAST_MEASURED_BYTES
                 ? Double.POSITIVE_INFINITY
                 : Math.max(LEAST_BYTES, bytes * allowedNanos / Math.max(1, nanos));
     }

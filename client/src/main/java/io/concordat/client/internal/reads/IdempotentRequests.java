@@ -11,6 +11,7 @@ import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.Messages.Answer;
 import io.concordat.client.internal.link.NodeConnection;
 import io.concordat.client.internal.link.NodeConnections;
+import io.concordat.client.internal.link.TransferTime;
 import io.concordat.client.internal.reads.ReadWindow.Place;
 import io.concordat.client.internal.routing.RollCall;
 import io.concordat.client.internal.routing.Router;
@@ -598,8 +599,8 @@ public final class IdempotentRequests {
      * as in transit, even during an outage.
      */
     private void missed(Call call) {
-        if (isPaceable(call) && context.flow.inFlight() < AnswerRate.LEAST_MEASURED_BYTES) {
-            if (expected.bytes() < AnswerRate.LEAST_MEASURED_BYTES) {
+        if (isPaceable(call) && context.flow.inFlight() < TransferTime.LEAST_MEASURED_BYTES) {
+            if (expected.bytes() < TransferTime.LEAST_MEASURED_BYTES) {
                 expected.assumeLarge();
             }
             expected.keep();
