@@ -116,7 +116,7 @@ final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
         while (!hurried.isEmpty() || !round.isEmpty()) {
             L flow = (isOvertaking() ? hurried : round).element();
             if (isOvertaking()) {
-                if (!flow.isEmpty() && flow.credit > -deepestDebt && flow.nextBytes() <= QUANTUM) {
+                if (flow.credit > -deepestDebt && hasPieceToHurry(flow)) {
                     return flow;
                 }
                 hurried.remove().hurried = false;
@@ -135,6 +135,11 @@ final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
         return null;
     }
 
+    /** A new flow finishes its first quantum with any piece, or beginning with a small one would cost it a round. */
+    private boolean hasPieceToHurry(L flow) {
+        return !flow.isEmpty() && (flow.nextBytes() <= QUANTUM || (!flow.inRound && flow.credit > 0));
+    }
+
     private boolean isOvertaking() {
         return !hurried.isEmpty() && (overtaken < LEAD * QUANTUM || round.isEmpty());
     }
@@ -146,8 +151,7 @@ final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
             overtaken = Math.min(LEAD * QUANTUM, overtaken + bytes);
             clock += bytes;
             hurried.remove().hurried = false;
-            long following = flow.isEmpty() ? Long.MAX_VALUE : flow.nextBytes();
-            waits(flow, following, following <= QUANTUM);
+            waits(flow, flow.isEmpty() ? 0 : flow.nextBytes(), hasPieceToHurry(flow));
         } else {
             overtaken = Math.max(0, overtaken - LEAD * bytes);
             deepestDebt = Math.max(deepestDebt, -flow.credit);
