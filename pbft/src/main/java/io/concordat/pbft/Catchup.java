@@ -46,6 +46,8 @@ final class Catchup {
     private int askedLast;
     /** The sender of the last slot that was useful. */
     private int supplier;
+    /** The member that was asked because the lag had lasted; 0 for none. */
+    private int relief;
 
     private int fetchSources;
     private int fetchedFrom;
@@ -223,9 +225,11 @@ final class Catchup {
             waitForAnswer(0);
         }
         hasAsked &= !further.isEmpty();
-        if (lag.missesGoal(execution.executed(), contact.executedByOthers(), core.now())
+        relief = behind() ? relief : 0;
+        boolean lagLasts = lag.missesGoal(execution.executed(), contact.executedByOthers(), core.now())
                 && further.size() > 1
-                && !contact.thinLinks()) {
+                && !contact.thinLinks();
+        if (lagLasts) {
             further.remove(supplier);
             pauseLeft = 0;
         }
@@ -240,6 +244,7 @@ final class Catchup {
         hasAsked = true;
         waitForAnswer(Math.min(2 * askPause, core.config.requestNanos() / 2));
         askedLast = List.copyOf(further).get(sources++ % further.size());
+        relief = lagLasts ? askedLast : relief;
         return askedLast;
     }
 
@@ -301,11 +306,18 @@ final class Catchup {
                 || peers.values().stream().filter(p -> p.beat.index() > near).count() >= core.quorums.oneCorrect();
     }
 
-    /** Asks for more at the end of a useful answer. The sender paces its {@link SlotStream} by these requests. */
+    /**
+     * Asks for more at the end of a useful answer. The sender paces its {@link SlotStream} by these requests.
+     *
+     * <p>A Byzantine member could send each answer just before the real source, and so end that stream. So the {@link
+     * #relief} is also asked for more after duplicates, unless they fill a link.
+     */
     void received(int sender, Decided message, boolean moved) {
         supplier = moved ? sender : supplier;
-        // Slots that were held here may reach beyond that end, which would then be dropped unread.
-        if (moved && (message.more() || (execution.executed() > message.index() && behind()))) {
+        boolean overtaken = sender == relief && message.index() <= execution.executed() && !contact.thinLinks();
+        // Slots that were held here may reach beyond that end, which is then a duplicate.
+        boolean passesEnd = moved && execution.executed() > message.index() && behind();
+        if (passesEnd || (message.more() && (moved || overtaken))) {
             core.out.send(sender, beat(true));
         }
     }

@@ -2,6 +2,7 @@ package io.concordat.pbft;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.pbft.Certificates.Phase;
+import io.concordat.pbft.PbftMessage.Decided;
 import io.concordat.pbft.SlotWindow.Slot;
 import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.Message.Relevance;
@@ -39,7 +40,8 @@ final class EnvelopeFilter implements Relevance {
         } else if (changesView(kind)) {
             return term > now.view() || (term == now.view() && !now.begun());
         } else if (kind == PbftMessage.Type.DECIDED.code()) {
-            return index > now.executed();
+            // The end of an answer may need a further request even if it is a duplicate.
+            return index > now.executed() || Decided.hasMore(body);
         }
         return kind != Complaints.KIND || term >= now.view();
     }

@@ -367,6 +367,10 @@ public sealed interface PbftMessage extends Message {
 
     /** A decided slot with its proof. {@code more}: the sender has later ones too. */
     record Decided(CommitCertificate certificate, Batch batch, boolean more) implements PbftMessage {
+        static boolean hasMore(Bytes body) {
+            return !body.isEmpty() && body.get(0) != 0;
+        }
+
         @Override
         public long term() {
             return certificate.view();

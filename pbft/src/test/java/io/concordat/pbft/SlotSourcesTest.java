@@ -39,6 +39,27 @@ class SlotSourcesTest {
     }
 
     @Test
+    void aLiarThatSendsEachAnswerJustBeforeTheRealSourceDoesNotHoldItBack() {
+        group.requests(6_000);
+        group.lose(flight -> flight.message() instanceof Decided);
+
+        int trips = 0;
+        while (group.member(4).executed() < 6_101 && trips++ < 100) {
+            group.sent.clear();
+            group.pass(200);
+            for (Flight answer : List.copyOf(group.sent)) {
+                if (answer.from() != 2 && answer.message() instanceof Decided) {
+                    group.deliver(new Flight(2, 4, answer.message()));
+                    group.deliver(answer);
+                    group.member(4).sync();
+                }
+            }
+        }
+
+        assertThat(trips).isLessThan(25);
+    }
+
+    @Test
     void aRequestIsNotLostWhileTheLogIsReadForAnotherMember() {
         group.member(3).step(new Event.Received(2, ASKS));
         group.member(3).step(new Event.Received(4, ASKS));
