@@ -153,7 +153,7 @@ class DistantMemberTest {
         }
     }
 
-    private static final class Idle implements StateMachine {
+    static final class Idle implements StateMachine {
         @Override
         public Bytes apply(Command command) {
             return Bytes.EMPTY;

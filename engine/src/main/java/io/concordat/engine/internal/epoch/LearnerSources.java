@@ -2,18 +2,25 @@ package io.concordat.engine.internal.epoch;
 
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
+import io.concordat.engine.internal.epoch.EntriesAhead.Range;
 import io.concordat.runtime.internal.TransitClock;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntToLongFunction;
+import java.util.stream.Stream;
 
 /** The voters that a learner asks, in turn, and what they have reported. */
 final class LearnerSources {
     private static final long ANSWER_NANOS = 1_000_000_000;
-    /** A voter that has not answered is left out so many times as long as it was awaited, also if it trickles bytes. */
+    /** A voter that has answered poorly or not at all is left out so many times as long as it was awaited. */
     private static final int LEFT_OUT_TIMES = 6;
+
+    /** Over a shorter trip, overlapping requests would gain little, and cost duplicates. */
+    private static final long NEAR_NANOS = 50_000_000;
 
     /** Each request costs a voter a read of its log and a signature. */
     private static final long PAUSE_NANOS = 20_000_000;
@@ -37,19 +44,28 @@ final class LearnerSources {
     /** The voters that had nothing newer than the learner's log. Each will send its next entries by itself. */
     private final Set<Integer> level = new TreeSet<>();
 
-    private int turn;
-    private int asked;
-    private long askedAt;
-    /** Of the link to {@link #asked}. */
-    private final TransitClock link = new TransitClock();
+    /** The oldest first. */
+    private final List<Request> asked = new ArrayList<>();
 
-    private long askedOnLink;
+    /** The entries of each voter's last answer, and one more, divided by the time that it took. */
+    private final TreeMap<Integer, Double> paces = new TreeMap<>();
+
+    private int turn;
+    private long askedAt;
+    /** The trip of an answer that waits in no queue; 0 if overlapping requests would not help. */
+    private long tripNanos;
+    /** How many requests may be under way. */
+    private int window = 1;
+
     private boolean hurried = true;
     private long hurriedUntil = Long.MIN_VALUE; // a monotonic clock may be negative
 
     record Report(long term, int leader, long executed, long at) {
         static final Report NONE = new Report(0, 0, 0, 0);
     }
+
+    /** {@code together}: the requests under way with it. {@code link} has shown the monotonic time until {@code at}. */
+    private record Request(int voter, Range range, int together, long at, TransitClock link) {}
 
     LearnerSources(Roster roster) {
         this.roster = roster;
@@ -67,48 +83,104 @@ final class LearnerSources {
             connected.add(node);
         } else {
             connected.remove(node);
-            asked = asked == node ? 0 : asked;
+            asked.removeIf(request -> request.voter() == node);
         }
     }
 
-    /** See {@link io.concordat.protocol.Protocol#inTransit}. */
-    void inTransit(Set<Integer> nodes, long now) {
-        link.observe(now, nodes.contains(asked));
+    /** Gives up overdue requests. For {@code inTransit}, see {@link io.concordat.protocol.Protocol#inTransit}. */
+    void await(Set<Integer> inTransit, long now) {
+        for (Request request : List.copyOf(asked)) {
+            if (request.link().observe(now, inTransit.contains(request.voter())) - request.at() > ANSWER_NANOS) {
+                asked.remove(request);
+                leaveOut(request, now);
+            }
+        }
     }
 
-    /** The voter to ask now, or 0 to wait. One that has not answered is left out for a while, if there are others. */
-    int next(long now) {
-        if (asked != 0 && link.at(now) - askedOnLink > ANSWER_NANOS) {
-            leftOutUntil.put(asked, now + LEFT_OUT_TIMES * (now - askedAt));
-            asked = 0;
-        }
-        if (asked != 0 || (!hurried && now - askedAt < Math.max(PAUSE_NANOS, restNanos() / 2))) {
-            return 0;
-        }
+    private void leaveOut(Request request, long now) {
+        leftOutUntil.put(request.voter(), now + LEFT_OUT_TIMES * (now - request.at()));
+    }
+
+    List<Range> awaited() {
+        return asked.stream().map(Request::range).toList();
+    }
+
+    /** Whether a request may overlap the others. */
+    boolean mayOverlap(long now) {
+        return window > 1 && asked.size() < window && now - askedAt >= PAUSE_NANOS;
+    }
+
+    /** Whether a request is due even if none may overlap. */
+    boolean due(long now) {
+        return asked.isEmpty() && (hurried || now - askedAt >= Math.max(PAUSE_NANOS, restNanos() / 2));
+    }
+
+    /** The voter to ask now, or 0. {@code kept} counts the answers of a voter that wait for their turn. */
+    int ask(Range range, IntToLongFunction kept, long now) {
         leftOutUntil.values().removeIf(until -> now - until > 0);
         if (leftOutUntil.keySet().containsAll(connected)) {
             leftOutUntil.clear();
         }
-        for (int left = voters.size(); left > 0 && asked == 0; left--) {
+        for (int left = voters.size(); left > 0; left--) {
             turn = (turn + 1) % voters.size();
             int voter = voters.get(turn);
-            asked = connected.contains(voter) && !leftOutUntil.containsKey(voter) ? voter : 0;
+            boolean free = requestsTo(voter).count() + kept.applyAsLong(voter) < EntriesAhead.MOST_PER_VOTER;
+            if (free && connected.contains(voter) && !leftOutUntil.containsKey(voter)) {
+                asked.add(new Request(voter, range, asked.size() + 1, now, new TransitClock()));
+                askedAt = now;
+                hurried = false;
+                return voter;
+            }
         }
-        askedAt = now;
-        askedOnLink = link.observe(now, false);
-        hurried = false;
-        return asked;
+        return 0;
     }
 
-    /** {@code more}: the answer has helped, and further entries exist. */
-    void answered(int node, boolean more) {
-        asked = asked == node ? 0 : asked;
-        hurried |= more;
+    private Stream<Request> requestsTo(int voter) {
+        return asked.stream().filter(request -> request.voter() == voter);
+    }
+
+    boolean awaits(int voter, long after) {
+        return requestsTo(voter).anyMatch(request -> request.range().after() == after);
+    }
+
+    /** The answer begins after {@code after}, and has so many useful {@code entries}. {@code more}: others follow. */
+    void answered(int voter, long after, long entries, boolean more, long now) {
+        hurried |= entries > 0 && more;
+        List<Request> open = requestsTo(voter).toList();
+        if (open.isEmpty()) {
+            return;
+        }
+        // A voter answers in order, but drops a request while it reads for another.
+        int position = Math.max(
+                0, open.stream().map(each -> each.range().after()).toList().indexOf(after));
+        asked.removeAll(open.subList(0, position + 1));
+        Request request = open.get(position);
+        long nanos = Math.max(1, now - request.at());
+        fitWindow(request, nanos, after >= 0, now);
+        double pace = (entries + 1.0) / nanos;
+        paces.put(voter, pace);
+        // A faulty voter could answer just in time, and with little. Only the f slowest are left out for that.
+        List<Double> slowestFirst = paces.values().stream().sorted().toList();
+        if (slowestFirst.size() >= roster.oneCorrect() && pace < slowestFirst.get(roster.oneCorrect() - 1) / 2) {
+            leaveOut(request, now);
+        }
+    }
+
+    /** As in TCP Vegas, the window is what the links carry in a trip, and a margin that lets it grow. */
+    private void fitWindow(Request request, long nanos, boolean hasEntries, long now) {
+        // On a thin link the time is mostly the answer's own transfer.
+        boolean distant = request.link().at(now) - request.at() > NEAR_NANOS + nanos / 4;
+        if (!hasEntries) {
+            window = Math.max(1, window / 2);
+            return;
+        }
+        tripNanos = request.together() > 1 ? Math.min(tripNanos, nanos) : distant ? nanos : 0;
+        window = 1 + (int) (1.5 * request.together() * tripNanos / nanos);
     }
 
     /** A read waits for entries, so the next request needs no pause. It goes to {@code voter}, if that is one. */
     void hurry(int voter, long now) {
-        if (asked == 0 && !hurried && hurriedUntil < now + HURRY_BURST_NANOS) {
+        if (asked.isEmpty() && !hurried && hurriedUntil < now + HURRY_BURST_NANOS) {
             hurriedUntil = Math.max(hurriedUntil, now) + HURRY_COST_NANOS;
             hurried = true;
             turn = voters.contains(voter) ? voters.indexOf(voter) - 1 : turn;

@@ -39,6 +39,9 @@ public final class CatchUpServer {
 
     private static final int ENTRIES = 512;
 
+    /** A distant learner asks for entries some answers ahead of its log, and may still need those before them. */
+    private static final int AHEAD = 32 * ENTRIES;
+
     /** The least average time between the requests of one node. More frequent ones are dropped. */
     private static final long LEAST_COST_NANOS = 1_000_000;
 
@@ -68,7 +71,9 @@ public final class CatchUpServer {
 
     public void fetch(int from, long after, Served served) {
         if (isLearner(from, served)) {
-            needs.put(from, new Need(after, parts.node.now()));
+            Need last = needs.get(from);
+            long has = last == null || after >= served.executed() ? after : Math.max(last.after(), after - AHEAD);
+            needs.put(from, new Need(Math.min(has, after), parts.node.now()));
             if (after >= served.executed()) {
                 owed.put(from, after);
             }
@@ -76,7 +81,7 @@ public final class CatchUpServer {
         send(from, after, served);
     }
 
-    /** A learner asks one voter at a time, so the others learn only from its fingerprints how far it is. */
+    /** The fingerprints of a learner show how far it really is, also to the voters that it does not ask. */
     public void reported(int from, long executed) {
         needs.computeIfPresent(from, (same, need) -> new Need(Math.max(need.after(), executed), need.at()));
     }

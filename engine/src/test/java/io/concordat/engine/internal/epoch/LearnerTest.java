@@ -20,19 +20,23 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.ProofRules;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolStart;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A learner appends only entries that continue its chain and, under PBFT, have a certificate. */
 class LearnerTest {
     private static final Bytes VALID = Bytes.utf8("valid");
+    private static final long MILLI = 1_000_000;
 
     private final Configuration configuration = TestEpochs.first("pbft", 4)
             .withMember(new ClusterMember(5, TestEpochs.signer(5).publicKey(), false, "", 0, 0, ""));
     private final EpochHistory history = TestEpochs.origin(configuration);
-    private final List<LogEntry> chain = TestEpochs.chain(history, 0, 2);
+    private final List<LogEntry> chain = TestEpochs.chain(history, 0, 200);
     private final Protocol.Effects effects = new Protocol.Effects();
+    private final List<Effect.ReportByzantine> reports = new ArrayList<>();
     private final Learner learner = new Learner(start(), history, new KnownCertificate(), TestEpochs.VERIFIER);
 
     private ProtocolStart start() {
@@ -89,6 +93,60 @@ class LearnerTest {
         assertThat(effects.list()).noneMatch(Effect.Send.class::isInstance);
         learner.step(17_000_000_000L, new Event.Tick(), effects);
         assertThat(effects.list()).anyMatch(effect -> effect instanceof Effect.Send send && send.to() == 2);
+    }
+
+    @Test
+    void theRequestsOfADistantLearnerOverlap() {
+        assertThat(millisToCatchUp(100, 4, VALID)).isLessThan(2_000);
+    }
+
+    @Test
+    void aVoterThatAnswersJustInTimeOrWithOneEntryDoesNotHoldItBack() {
+        assertThat(millisToCatchUp(990, 1, VALID)).isLessThan(3_500);
+    }
+
+    @Test
+    void anAnswerThatArrivesBeforeItsTurnIsVerifiedToo() {
+        assertThat(millisToCatchUp(60, 4, Bytes.utf8("forged"))).isLessThan(3_500);
+
+        assertThat(reports).hasSize(1);
+    }
+
+    /** Three voters send four entries in 100 ms. The arguments describe voter 4, which never forges the next ones. */
+    private long millisToCatchUp(int trip, int length, Bytes certificate) {
+        TreeMap<Long, Event> due = new TreeMap<>();
+        for (int voter = 1; voter <= 4; voter++) {
+            learner.step(0, new Event.PeerConnected(voter, 1, 1), effects);
+        }
+        long now = 0;
+        while (learner.status().lastIndex() < chain.size() && now < 60_000 * MILLI) {
+            for (Effect effect : effects.list()) {
+                if (effect instanceof Effect.Send send && send.message() instanceof EpochMessage.FetchEntries fetch) {
+                    boolean odd = send.to() == 4;
+                    boolean next = fetch.index() == learner.status().lastIndex();
+                    Event answer = answer(send.to(), fetch, odd ? length : 4, odd && !next ? certificate : VALID);
+                    due.put(now + (odd ? trip : 100) * MILLI + send.to(), answer);
+                } else if (effect instanceof Effect.Write write) {
+                    due.put(now + 10, new Event.WriteDone(write.write().ioSeq()));
+                } else if (effect instanceof Effect.ReportByzantine report) {
+                    reports.add(report);
+                }
+            }
+            effects.clear();
+            boolean tick = due.isEmpty() || due.firstKey() > now + 10 * MILLI;
+            now = tick ? now + 10 * MILLI : due.firstKey();
+            learner.step(now, tick ? new Event.Tick() : due.remove(now), effects);
+        }
+        return now / MILLI;
+    }
+
+    private Event answer(int voter, EpochMessage.FetchEntries fetch, int length, Bytes certificate) {
+        List<EpochMessage.ProvedEntry> entries = chain.stream()
+                .skip(fetch.index())
+                .limit(length)
+                .map(entry -> new EpochMessage.ProvedEntry(entry, certificate))
+                .toList();
+        return new Event.Received(voter, new EpochMessage.Entries(0, chain.size(), 1, entries));
     }
 
     @Test
