@@ -167,7 +167,8 @@ final class PendingRequests {
     /** Sends the primary the requests of this round that it has not proposed: their clients may not reach it. */
     void forward(int primary, long executed) {
         Map<Hash, Bundle> unseen = new LinkedHashMap<>(watched);
-        for (Slot slot : core.slots.all()) {
+        // A slot that was executed before a restart has no certificate here, and a new view may propose it again.
+        for (Slot slot : core.slots.above(executed, core.config.window())) {
             Statement proposal = slot.decided() == null ? slot.proposalOf(core.view.number()) : null;
             Batch batch = proposal == null ? null : slot.body(proposal.digest());
             if (batch != null) {

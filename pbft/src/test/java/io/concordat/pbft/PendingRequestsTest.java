@@ -133,6 +133,26 @@ class PendingRequestsTest {
         assertThat(agreed()).isEqualTo(20);
     }
 
+    /** After a restart the slot has no certificate in the window, and the COMMITs of the new view are dropped. */
+    @Test
+    void aRepeatIsForwardedAlthoughANewViewHasProposedItsExecutedSlotAgain() {
+        group.request(1);
+        group.pass(100);
+        group.member(3).crash();
+        group.member(3).start();
+        group.pass(100);
+        for (int node = 1; node <= 4; node++) {
+            group.deliver(new Flight(node == 1 ? 2 : 1, node, TestSignatures.complaints(0, 3, 4)));
+        }
+        group.pass(500);
+        assertThat(group.member(3).view()).isEqualTo(1);
+
+        group.member(3).step(new Event.BundlePending(TestMember.request(1)));
+        group.pass(1_500);
+
+        assertThat(agreed()).isEqualTo(2);
+    }
+
     /** The host of a primary proposes only what clients still wait for, and no other replica has this request. */
     @Test
     void F13_aNewPrimaryStaysWhenOneOfItsClientsHasGivenUp() {
