@@ -8,11 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +77,10 @@ public final class FaultImpact {
             return to >= fault.from() && from() <= fault.to() + AFTERMATH_NANOS;
         }
 
+        boolean overlaps(FaultSpan fault) {
+            return to >= fault.from() && from() <= fault.to();
+        }
+
         /** Whether it began and was answered during the fault, or shortly after a fault without duration. */
         boolean answeredDuring(FaultSpan fault) {
             long until = fault.healing() + (fault.healing() == fault.injected() ? AFTERMATH_NANOS : 0);
@@ -110,31 +112,28 @@ public final class FaultImpact {
 
     /** By nemesis; one that never struck has zeros if it is among {@code names}. */
     static Map<String, Count> counts(List<String> names, List<Call> calls, List<FaultSpan> faults) {
+        // What follows the last fault is the reading back, which has another load.
+        long last = faults.stream().mapToLong(FaultSpan::to).max().orElse(0);
         List<Call> calm = calls.stream()
-                .filter(call -> faults.stream().noneMatch(call::affectedBy))
+                .filter(call -> call.from() < last && faults.stream().noneMatch(call::affectedBy))
                 .toList();
         Yardstick yardstick = new Yardstick(calm, faults);
-        // What fails without faults too, such as a compare-and-set, is an answer.
-        Set<String> mayFail = calm.stream()
-                .filter(call -> call.end() == HistoryEvent.Type.FAIL)
-                .map(call -> call.invocation().f())
-                .collect(Collectors.toSet());
         Map<String, Count> counts = new TreeMap<>();
         for (String name : names) {
             List<FaultSpan> own =
                     faults.stream().filter(f -> f.nemesis().equals(name)).toList();
+            // The aftermath of a fault ends where another one is in effect.
             List<Call> touched = calls.stream()
                     .filter(call -> own.stream().anyMatch(call::affectedBy))
+                    .filter(call -> own.stream().anyMatch(call::overlaps)
+                            || faults.stream().noneMatch(call::overlaps))
                     .toList();
-            Predicate<Call> fails = call -> call.end() == HistoryEvent.Type.INFO
-                    || (call.end() == HistoryEvent.Type.FAIL
-                            && !mayFail.contains(call.invocation().f()));
-            int failures = (int) touched.stream().filter(fails).count();
-            int failed = yardstick.exceedsCalmTimeouts(failures, touched.size()) ? failures : 0;
-            List<Call> others = failed == 0
-                    ? touched
-                    : touched.stream().filter(fails.negate()).toList();
-            int late = yardstick.delayed(others, own, failed > 0);
+            Predicate<Call> fails = yardstick.failuresBeyondChance(touched);
+            int failed = (int) touched.stream().filter(fails).count();
+            List<Call> answers = touched.stream()
+                    .filter(call -> call.end() != HistoryEvent.Type.INFO && !fails.test(call))
+                    .toList();
+            int late = yardstick.delayed(answers, own, failed > 0);
             int signs = own.stream()
                     .filter(f -> calls.stream().anyMatch(call -> call.affectedBy(f)))
                     .mapToInt(FaultSpan::signs)

@@ -20,13 +20,18 @@ import java.util.stream.Collectors;
 final class Yardstick {
     private static final double USUAL_SHARE = 0.99;
     private static final long MIN_LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** Without a calm answer, nothing can be called late. */
+    private static final long NEVER_LATE = TimeUnit.DAYS.toNanos(1);
+
     private static final int FEWEST_FOR_MEDIAN = 20;
 
-    /** By this factor, late operations must exceed what chance explains. */
+    /** By this factor, late and failed operations must exceed what chance explains. */
     private static final int BEYOND_CHANCE = 4;
 
+    private final List<Call> calm;
+    /** The calm operations after the warm-up that were answered. */
     private final List<Call> usual;
-    private final double timeoutShare;
+
     private final long lateNanos;
     private final Map<String, Long> medians;
 
@@ -37,21 +42,35 @@ final class Yardstick {
      */
     Yardstick(List<Call> calm, List<FaultSpan> faults) {
         long first = faults.stream().mapToLong(FaultSpan::from).min().orElse(Long.MAX_VALUE);
+        this.calm = calm;
         usual = calm.stream()
                 .skip(calm.stream().filter(call -> call.to() < first).count() / 2)
+                .filter(call -> call.end() != HistoryEvent.Type.INFO)
+                .toList();
+        List<Call> good = usual.stream()
                 .filter(call -> call.end() == HistoryEvent.Type.OK)
                 .toList();
-        long timeouts = calm.stream()
-                .filter(call -> call.end() == HistoryEvent.Type.INFO)
-                .count();
-        timeoutShare = (double) timeouts / Math.max(1, calm.size());
-        lateNanos = Math.max(MIN_LATE_NANOS, 2 * (usual.isEmpty() ? MIN_LATE_NANOS : quantile(usual, USUAL_SHARE)));
-        medians = medians(usual);
+        lateNanos = good.isEmpty() ? NEVER_LATE : Math.max(MIN_LATE_NANOS, 2 * quantile(good, USUAL_SHARE));
+        medians = medians(good);
     }
 
-    /** On an overloaded machine, operations time out without any fault. */
-    boolean exceedsCalmTimeouts(int failures, int operations) {
-        return failures >= BEYOND_CHANCE * timeoutShare * operations;
+    /** A compare-and-set fails without any fault, and on an overloaded machine operations time out. */
+    Predicate<Call> failuresBeyondChance(List<Call> touched) {
+        Map<String, Double> byChance = failureShares(calm);
+        Map<String, Double> shares = failureShares(touched);
+        return call -> call.end() != HistoryEvent.Type.OK
+                && shares.getOrDefault(failure(call), 0.0) >= BEYOND_CHANCE * byChance.getOrDefault(failure(call), 0.0);
+    }
+
+    private static Map<String, Double> failureShares(List<Call> calls) {
+        return calls.stream()
+                .filter(call -> call.end() != HistoryEvent.Type.OK)
+                .collect(Collectors.toMap(Yardstick::failure, call -> 1.0 / calls.size(), Double::sum));
+    }
+
+    /** Timeouts are one kind of failure, and the refusals of each function another. */
+    private static String failure(Call call) {
+        return call.end() == HistoryEvent.Type.INFO ? "" : call.invocation().f();
     }
 
     /**

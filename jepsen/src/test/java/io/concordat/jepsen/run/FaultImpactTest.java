@@ -112,6 +112,54 @@ class FaultImpactTest {
     }
 
     @Test
+    void longTimeoutsThatAreAsFrequentWithoutTheFaultAreNoDelaysEither() {
+        for (long at = 0; at < 17_000; at += 1_000) {
+            operation(at, at + 400, HistoryEvent.Type.INFO);
+            steady(at + 400, at + 1_000, 3);
+        }
+
+        assertThat(fromTenToFifteenSeconds().tested()).isFalse();
+    }
+
+    @Test
+    void oneCalmRefusalDoesNotHideHundredsDuringTheFault() {
+        operation(0, 3, HistoryEvent.Type.FAIL);
+        steady(3, 17_000, 3);
+        for (int i = 0; i < 500; i++) {
+            operation(11_000 + i, 11_001 + i, HistoryEvent.Type.FAIL);
+        }
+
+        assertThat(fromTenToFifteenSeconds().failed()).isEqualTo(500);
+    }
+
+    @Test
+    void theReadingBackIsNoYardstick() {
+        steady(8_000, 17_000, 10);
+        steady(18_000, 21_000, 3);
+
+        assertThat(fromTenToFifteenSeconds().tested()).isFalse();
+    }
+
+    @Test
+    void withoutACalmAnswerNothingIsLate() {
+        steady(10_000, 17_000, 300);
+
+        assertThat(fromTenToFifteenSeconds().tested()).isFalse();
+    }
+
+    @Test
+    void aFaultGetsNoCreditForTheHarmOfTheNextOne() {
+        steady(0, 16_500, 3);
+        operation(16_500, 18_000, HistoryEvent.Type.INFO);
+
+        Map<String, FaultImpact.Count> counts =
+                counts(fault("pause", 10_000, 15_000, 0, true), fault("kill", 16_600, 19_000, 0, true));
+
+        assertThat(counts.get("pause").hurt()).isZero();
+        assertThat(counts.get("kill").hurt()).isOne();
+    }
+
+    @Test
     void aLongStallThatBeginsWithTheFaultIsHarm() {
         steady(0, 10_000, 3);
         operation(10_000, 10_300, HistoryEvent.Type.OK);
@@ -152,7 +200,9 @@ class FaultImpactTest {
     @Test
     void operationsThatFailWithoutFaultsTooCountOnlyWhenLate() {
         calm();
-        operation(3_000, 3_002, HistoryEvent.Type.FAIL);
+        for (int i = 0; i < 100; i++) {
+            operation(3_000 + 10 * i, 3_002 + 10 * i, HistoryEvent.Type.FAIL);
+        }
         operation(10_000, 10_002, HistoryEvent.Type.FAIL);
         operation(10_100, 10_700, HistoryEvent.Type.FAIL);
         operation(10_800, 10_900, HistoryEvent.Type.INFO);
