@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,12 +37,7 @@ class DistantLearnerTest {
     @CsvSource({"pbft, 300, 0, 100000, 4", "raft, 300, 0, 100000, 4"})
     void itCatchesUpAndGetsFewEntriesTwice(String protocol, int trip, long line, int bytes, int seconds) {
         start(protocol, trip, line);
-        meanBytes = bytes;
-        learner.crash();
-        load(2_000);
-        learner.start();
-
-        load(1_000 * seconds);
+        restartUnderLoad(bytes, seconds);
 
         assertThat(learner.host().orElseThrow().conditions()).isEmpty();
         assertThat(received).isBetween(loaded * 3 / 4, loaded * 3 / 2);
@@ -53,6 +49,28 @@ class DistantLearnerTest {
     @CsvSource({"pbft, 600, 0, 100000, 14", "pbft, 300, 0, 400000, 6", "pbft, 300, 8000000, 100000, 14"})
     void thatHoldsForOtherDistancesSizesAndLines(String protocol, int trip, long line, int bytes, int seconds) {
         itCatchesUpAndGetsFewEntriesTwice(protocol, trip, line, bytes, seconds);
+    }
+
+    @Tag("nightly")
+    @Test
+    void aVoterThatLagsButAnswersDoesNotHoldItBack() {
+        start("raft", 500, 0);
+        int lagging = script.leader().number % 3 + 1;
+        for (int voter = 1; voter <= 3; voter++) {
+            script.cluster.network.link(voter, lagging).faults().cut = true;
+            script.cluster.network.link(lagging, voter).faults().cut = true;
+        }
+        restartUnderLoad(100_000, 12);
+
+        assertThat(learner.host().orElseThrow().conditions()).isEmpty();
+    }
+
+    private void restartUnderLoad(int bytes, int seconds) {
+        meanBytes = bytes;
+        learner.crash();
+        load(2_000);
+        learner.start();
+        load(1_000 * seconds);
     }
 
     private void load(int millis) {

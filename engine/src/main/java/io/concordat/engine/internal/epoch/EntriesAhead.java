@@ -25,14 +25,33 @@ final class EntriesAhead {
     /** The length of each voter's last answer that did not reach the end of its log. */
     private final TreeMap<Integer, Integer> lengths = new TreeMap<>();
 
+    private long mostBytes;
+
     /** {@code entries} begin after the index {@code after}. */
-    record Early(int voter, long after, List<ProvedEntry> entries) {}
+    record Early(int voter, long after, List<ProvedEntry> entries) {
+        long bytes() {
+            return entries.stream()
+                    .mapToLong(each ->
+                            (long) each.entry().size() + each.certificate().length())
+                    .sum();
+        }
+    }
 
     /** The entries that an answer holds, or is expected to hold. */
     record Range(long after, int length) {}
 
     EntriesAhead(int oneCorrect) {
         this.oneCorrect = oneCorrect;
+    }
+
+    /** The answers that wait here may take so much of the heap. */
+    void limit(long bytes) {
+        mostBytes = bytes;
+    }
+
+    /** Whether so many further bytes could wait here. */
+    boolean hasRoom(long bytes) {
+        return early.stream().mapToLong(Early::bytes).sum() + bytes <= mostBytes;
     }
 
     /** One answer could hold no more than so many {@code entries}. */
@@ -42,7 +61,7 @@ final class EntriesAhead {
 
     /** Returns false if there is no room for it. */
     boolean keep(Early answer) {
-        return keptOf(answer.voter()) < MOST_PER_VOTER && early.add(answer);
+        return keptOf(answer.voter()) < MOST_PER_VOTER && hasRoom(answer.bytes()) && early.add(answer);
     }
 
     long keptOf(int voter) {

@@ -143,6 +143,14 @@ final class LearnerSources {
         return requestsTo(voter).anyMatch(request -> request.range().after() == after);
     }
 
+    /** {@code voter} is behind the learner. While requests overlap, each one to it would leave a gap. */
+    void lags(int voter, long now) {
+        if (window > 1) {
+            requestsTo(voter).findFirst().ifPresent(oldest -> leaveOut(oldest, now));
+            asked.removeIf(request -> request.voter() == voter);
+        }
+    }
+
     /** The answer begins after {@code after}, and has so many useful {@code entries}. {@code more}: others follow. */
     void answered(int voter, long after, long entries, boolean more, long now) {
         hurried |= entries > 0 && more;

@@ -101,6 +101,13 @@ class LearnerTest {
     }
 
     @Test
+    void withoutRoomForEarlyAnswersItAsksOneVoterAtATime() {
+        learner.resizeCache(Limits.DEFAULTS.batchBytes());
+
+        assertThat(millisToCatchUp(100, 4, VALID)).isEqualTo(5_000);
+    }
+
+    @Test
     void aVoterThatAnswersJustInTimeOrWithOneEntryDoesNotHoldItBack() {
         assertThat(millisToCatchUp(990, 1, VALID)).isLessThan(3_500);
     }
