@@ -85,11 +85,11 @@ class RobustnessTest {
         assertServed(run.measure(Duration.ofSeconds(2)), 85);
     }
 
-    /** Four keys of five get 80 % of the state machine. */
+    /** Four keys of five get 80 % of the state machine. In ten seconds, one batch of replies would be five points. */
     @ParameterizedTest
     @CsvSource({"4:forward-flood, 72", "flood-to-all, 72", "invented-sessions, 90"})
     void aFloodGetsAtMostTheShareOfOneKeyAndEndsNoView(String name, int leastPercent) {
-        ServiceLevel level = new RobustnessRun(FaultTable.named(name), Map.of()).measure(Duration.ofSeconds(10));
+        ServiceLevel level = new RobustnessRun(FaultTable.named(name), Map.of()).measure(Duration.ofSeconds(40));
 
         assertServed(level, leastPercent);
         assertThat(level.views()).isZero();
