@@ -19,9 +19,6 @@ final class LearnerSources {
     /** A voter that has answered poorly or not at all is left out so many times as long as it was awaited. */
     private static final int LEFT_OUT_TIMES = 6;
 
-    /** Over a shorter trip, overlapping requests would gain little, and cost duplicates. */
-    private static final long NEAR_NANOS = 50_000_000;
-
     /** Each request costs a voter a read of its log and a signature. */
     private static final long PAUSE_NANOS = 20_000_000;
 
@@ -50,13 +47,9 @@ final class LearnerSources {
     /** The entries of each voter's last answer, and one more, divided by the time that it took. */
     private final TreeMap<Integer, Double> paces = new TreeMap<>();
 
+    private final RequestWindow window = new RequestWindow();
     private int turn;
     private long askedAt;
-    /** The trip of an answer that waits in no queue; 0 if overlapping requests would not help. */
-    private long tripNanos;
-    /** How many requests may be under way. */
-    private int window = 1;
-
     private boolean hurried = true;
     private long hurriedUntil = Long.MIN_VALUE; // a monotonic clock may be negative
 
@@ -83,6 +76,7 @@ final class LearnerSources {
             connected.add(node);
         } else {
             connected.remove(node);
+            window.forget(node);
             asked.removeIf(request -> request.voter() == node);
         }
     }
@@ -107,7 +101,7 @@ final class LearnerSources {
 
     /** Whether a request may overlap the others. */
     boolean mayOverlap(long now) {
-        return window > 1 && asked.size() < window && now - askedAt >= PAUSE_NANOS;
+        return window.size() > 1 && asked.size() < window.size() && now - askedAt >= PAUSE_NANOS;
     }
 
     /** Whether a request is due even if none may overlap. */
@@ -145,7 +139,7 @@ final class LearnerSources {
 
     /** {@code voter} is behind the learner. While requests overlap, each one to it would leave a gap. */
     void lags(int voter, long now) {
-        if (window > 1) {
+        if (window.size() > 1) {
             requestsTo(voter).findFirst().ifPresent(oldest -> leaveOut(oldest, now));
             asked.removeIf(request -> request.voter() == voter);
         }
@@ -164,7 +158,11 @@ final class LearnerSources {
         asked.removeAll(open.subList(0, position + 1));
         Request request = open.get(position);
         long nanos = Math.max(1, now - request.at());
-        fitWindow(request, nanos, after >= 0, now);
+        if (after >= 0) {
+            window.answered(voter, request.together(), nanos, request.link().at(now) - request.at());
+        } else {
+            window.hadNothing(voter);
+        }
         double pace = (entries + 1.0) / nanos;
         paces.put(voter, pace);
         // A faulty voter could answer just in time, and with little. Only the f slowest are left out for that.
@@ -172,18 +170,6 @@ final class LearnerSources {
         if (slowestFirst.size() >= roster.oneCorrect() && pace < slowestFirst.get(roster.oneCorrect() - 1) / 2) {
             leaveOut(request, now);
         }
-    }
-
-    /** As in TCP Vegas, the window is what the links carry in a trip, and a margin that lets it grow. */
-    private void fitWindow(Request request, long nanos, boolean hasEntries, long now) {
-        // On a thin link the time is mostly the answer's own transfer.
-        boolean distant = request.link().at(now) - request.at() > NEAR_NANOS + nanos / 4;
-        if (!hasEntries) {
-            window = Math.max(1, window / 2);
-            return;
-        }
-        tripNanos = request.together() > 1 ? Math.min(tripNanos, nanos) : distant ? nanos : 0;
-        window = 1 + (int) (1.5 * request.together() * tripNanos / nanos);
     }
 
     /** A read waits for entries, so the next request needs no pause. It goes to {@code voter}, if that is one. */

@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A learner appends only entries that continue its chain and, under PBFT, have a certificate. */
 class LearnerTest {
@@ -110,6 +112,12 @@ class LearnerTest {
     @Test
     void aVoterThatAnswersJustInTimeOrWithOneEntryDoesNotHoldItBack() {
         assertThat(millisToCatchUp(990, 1, VALID)).isLessThan(3_500);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 4})
+    void aNearVoterDoesNotKeepTheRequestsFromOverlappingHoweverLittleItSends(int length) {
+        assertThat(millisToCatchUp(1, length, VALID)).isLessThan(2_000);
     }
 
     @Test
