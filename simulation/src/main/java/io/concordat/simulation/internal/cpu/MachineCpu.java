@@ -7,7 +7,12 @@ import org.jspecify.annotations.Nullable;
 public final class MachineCpu {
     private static final int COLD_FACTOR = 10;
     private static final long WARM_UP_NANOS = 5_000_000_000L;
-    private static final long BACKLOG_NANOS = 2_000_000_000L;
+
+    /** After a slow time, the complaints of other members may still be under way. */
+    private static final long AFTERMATH_NANOS = 2_000_000_000L;
+
+    /** A machine with a backlog keeps all its cores busy, so this much spare time shows that it has none. */
+    private static final long SPARE_NANOS = 200_000_000;
 
     /** Under a fault, work is paid for in slices. Otherwise a task would stay slow long after the fault has ended. */
     private static final long SLICE_NANOS = 20_000_000;
@@ -18,10 +23,10 @@ public final class MachineCpu {
     private Costs costs;
     private @Nullable Cores shared;
     private int slowdown = 1;
-    private long backlogUntil;
-    /** A machine has no capacity to work off a backlog while it shares its cores. */
-    private boolean keepsBacklog;
-
+    private long slowUntil;
+    private long slowUntilSpare;
+    private long spare;
+    private long idleCounted;
     private long untilWarm;
 
     public MachineCpu(VirtualTime time, int cores, Costs costs) {
@@ -53,21 +58,30 @@ public final class MachineCpu {
         return slowdown;
     }
 
-    /** Whether it is slowed down, or was until so recently that its queues may still be full. */
+    /** Whether it is slowed down, or was, and has not yet worked off its backlog. */
     public boolean isSlow() {
-        return slowdown > 1 || keepsBacklog || time.now() < backlogUntil;
+        return slowdown > 1 || time.now() < slowUntil || countSpare() < slowUntilSpare;
+    }
+
+    /** For how long it has had a core to spare. It has none while it shares the cores of others. */
+    private long countSpare() {
+        spare += shared == null ? own.idleNanos() - idleCounted : 0;
+        idleCounted = own.idleNanos();
+        return spare;
     }
 
     /** All work takes {@code factor} times as long; 1 ends the fault. */
     public void slowDown(int factor) {
-        backlogUntil = slowdown > 1 ? time.now() + BACKLOG_NANOS : backlogUntil;
+        if (slowdown > 1) {
+            slowUntil = time.now() + AFTERMATH_NANOS;
+            slowUntilSpare = countSpare() + SPARE_NANOS;
+        }
         slowdown = factor;
     }
 
     /** It runs on {@code others} in place of its own cores; null ends the fault. */
     public void share(@Nullable Cores others) {
-        backlogUntil = keepsBacklog ? time.now() + BACKLOG_NANOS : backlogUntil;
-        keepsBacklog = others != null && isSlow();
+        countSpare();
         shared = others;
     }
 

@@ -15,13 +15,21 @@ class MachineCpuTest {
     void aBacklogIsWorkedOffOnlyOnCoresOfItsOwn() {
         machine.slowDown(4);
         machine.slowDown(1);
-        assertThat(isSlowAfter(1)).isTrue();
-
         machine.share(new Cores(time, 1));
         assertThat(isSlowAfter(10)).isTrue();
 
         machine.share(null);
-        assertThat(isSlowAfter(1)).isTrue();
+        assertThat(machine.isSlow()).isTrue();
+        assertThat(isSlowAfter(1)).isFalse();
+    }
+
+    @Test
+    void aMachineStaysSlowUntilItHasACoreToSpare() {
+        machine.slowDown(4);
+        machine.slowDown(1);
+        machine.spend(5_000_000_000L, () -> {});
+
+        assertThat(isSlowAfter(5)).isTrue();
         assertThat(isSlowAfter(1)).isFalse();
     }
 
@@ -29,7 +37,8 @@ class MachineCpuTest {
     void sharingMakesNoMachineSlowerThanTheOthers() {
         machine.slowDown(4);
         machine.slowDown(1);
-        assertThat(isSlowAfter(2)).isFalse();
+        assertThat(isSlowAfter(1)).isTrue();
+        assertThat(isSlowAfter(1)).isFalse();
 
         machine.share(new Cores(time, 1));
         assertThat(isSlowAfter(1)).isFalse();
