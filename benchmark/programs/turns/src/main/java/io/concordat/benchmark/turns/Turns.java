@@ -55,6 +55,10 @@ public final class Turns {
             System.exit(turns.flawed ? 1 : 0);
         } catch (IOException e) {
             fail(String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            // The other threads would keep this process, and with it all systems, alive.
+            e.printStackTrace();
+            fail("the run has failed");
         }
     }
 
