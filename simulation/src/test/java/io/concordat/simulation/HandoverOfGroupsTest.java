@@ -1,17 +1,21 @@
 package io.concordat.simulation;
 
+import static io.concordat.simulation.ScriptedChanges.MILLI;
 import static io.concordat.simulation.ScriptedChanges.TIMEOUT;
 import static io.concordat.simulation.ScriptedChanges.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.Revisions;
 import io.concordat.simulation.internal.clients.SimulatedAdministrator;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.plan.HandoverStep;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import io.concordat.simulation.internal.world.Configurations;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,6 +53,24 @@ class HandoverOfGroupsTest {
         script.until(
                 "all groups run in epoch 1", () -> script.cluster.nodes.stream().allMatch(node -> node.runsIn(1)));
         script.heals();
+    }
+
+    /** A full disk keeps the other groups awake, so they use up the turns. Node 3 is the primary of group 2. */
+    @Test
+    void aGroupThatHoldsAChangeNeedsNoTurnToReplaceASilentPrimary() {
+        ScriptedChanges script = new ScriptedChanges(
+                plan("pbft").with(plan -> plan.oneElectionTurn = true),
+                cluster -> cluster.changes.idleGroups() && cluster.changes.revision() == Revisions.NEWEST);
+        script.change(next -> next.withGroup(Configurations.group(3, 0, next.epoch())));
+        script.cluster.node(4).disk.faults().low = true;
+        script.renew();
+        script.pass(3_000);
+        script.atFirst(HandoverStep.SWITCHING, first -> script.isolate(script.cluster.node(3), true));
+        long began = script.cluster.time.now();
+
+        script.renew();
+
+        assertThat(script.cluster.time.now() - began).isLessThan(4_000 * MILLI);
     }
 
     @ParameterizedTest

@@ -112,6 +112,11 @@ public final class Batcher {
         }
     }
 
+    /** This includes the member's own bundles, which take nothing from the budgets of clients. */
+    public boolean hasPending() {
+        return !pending.isEmpty();
+    }
+
     /** See {@link PendingBundles#route}. */
     public boolean route(Arrival arrival) {
         return pending.route(arrival);
