@@ -147,11 +147,14 @@ final class Launch {
         if (system != Contender.HEAP) {
             FilledStore.copyTo(home, original -> finish(largeProgram("fill", original), "fill"));
         }
-        nodes.add(children.start(largeProgram(system.option(), home).redirectError(log("node-0"))));
+        String name = (system == Contender.OLD ? Contender.DEFAULT : system).option();
+        nodes.add(children.start(largeProgram(name, home).redirectError(log("node-0"))));
     }
 
     private ProcessBuilder largeProgram(String name, Path home) throws IOException {
-        String classPath = Plan.text("library") + File.pathSeparator + classPath("ledger");
+        // The older release may be unable to open a store that this one has filled.
+        boolean old = name.equals("fill") ? plan.systems().contains(Contender.OLD) : system == Contender.OLD;
+        String classPath = Plan.text(old ? "old-library" : "library") + File.pathSeparator + classPath("ledger");
         return command(
                 java(List.of("-Xmx1g"), classPath, "ledger.ConcordatLarge"),
                 List.of(name, home.toString(), Plan.text("base-port"), Long.toString(plan.oldIds())));
