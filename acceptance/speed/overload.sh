@@ -2,13 +2,13 @@
 # Shows: at ten times the possible rate, memory use does not grow and nothing is lost
 # Scale: 1
 #
-# Overload: nodes with 256 MiB of heap are offered ten times what they can do, for a minute, by sixteen clients: each keeps
-# no more than 4 MiB under way, and together that is more than a node has room for. Every node's memory stays
+# Overload: nodes with 256 MiB of heap are offered ten times what they can do, for four minutes, by sixteen clients: each
+# keeps no more than 4 MiB under way, and together that is more than a node has room for. Every node's memory stays
 # within 600 MiB and flat, what finds no room gets BUSY, at least 80 % of the peak is still done, nothing is
 # lost, and 5 s later everything is as before.
 . "$(dirname "$0")/../lib/lib.sh"
 RUNS=$(scaled 3 1)
-SECONDS_OVER=$(scaled 60 6)
+SECONDS_OVER=$(scaled 240 6)
 MEASURED=$(scaled 15 3)
 DIR="$WORK/over"
 PAYLOAD=1KiB
@@ -64,7 +64,12 @@ for node in 1 2 3; do
   found=$(memory_of "$node")
   MEMORY="$MEMORY,$found"
   expect "node $node: $found, at most 600 MiB" at_least 600 "$(echo "$found" | json mostMiB)"
-  expect "node $node: flat, at most 20 MiB a minute" at_least 20 "$(echo "$found" | json slopeMiBPerMinute)"
+  # The memory swings by 20 MiB within seconds, which would decide the slope of a short run.
+  if [ "$SECONDS_OVER" -ge 240 ]; then
+    expect "node $node: flat, at most 20 MiB a minute" at_least 20 "$(echo "$found" | json slopeMiBPerMinute)"
+  else
+    say "not checked below scale 1: whether the memory of node $node is flat"
+  fi
 done
 expect "explicit BUSY: $(json busy < "$STATE/over") operations, $(json busyAnswers < "$STATE/over") answers of nodes" \
   at_least "$(json busyAnswers < "$STATE/over")" 1
