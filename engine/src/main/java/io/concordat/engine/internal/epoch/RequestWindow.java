@@ -5,8 +5,8 @@ import java.util.TreeMap;
 
 /**
  * How many requests of a learner may be under way. As in TCP Vegas, that is what the links carry in a trip, and a
- * margin that lets it grow. The answers of each voter give an estimate of their own, and the median counts, so neither
- * a faulty voter nor a single near one decides. Pure.
+ * margin that lets it grow. The answers of each voter give an estimate of their own, and the median counts. So once
+ * all voters have answered, neither a faulty one nor a single near one decides. Pure.
  */
 final class RequestWindow {
     /** Over a shorter trip, overlapping requests would gain little, and cost duplicates. */

@@ -55,7 +55,7 @@ public final class Turns {
             System.exit(turns.flawed ? 1 : 0);
         } catch (IOException e) {
             fail(String.valueOf(e.getMessage()));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             // The other threads would keep this process, and with it all systems, alive.
             e.printStackTrace();
             fail("the run has failed");
