@@ -145,9 +145,12 @@ public final class LeaderJobs implements AutoCloseable {
             }
 
             @Override
-            public void later(Duration delay, Runnable task) {
-                CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                        .execute(task);
+            public AutoCloseable later(Duration delay, Runnable task) {
+                // Unlike a delayed executor, a timeout leaves the JDK's queue when it is cancelled.
+                CompletableFuture<Boolean> due = new CompletableFuture<>();
+                var unused = due.thenRun(task);
+                due.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS);
+                return () -> due.cancel(false);
             }
         };
     }

@@ -47,8 +47,10 @@ class LeaderJobTest {
             }
 
             @Override
-            public void later(Duration delay, Runnable due) {
-                timers.add(new Timer(delay, due));
+            public AutoCloseable later(Duration delay, Runnable due) {
+                Timer timer = new Timer(delay, due);
+                timers.add(timer);
+                return () -> timers.remove(timer);
             }
         });
         job.start();
@@ -154,6 +156,28 @@ class LeaderJobTest {
 
         timers.take().task().run();
         assertThat(claims.take()).isNotEqualTo(first);
+    }
+
+    @Test
+    void aTaskThatObeysItsInterruptLeavesNoTimer() throws Exception {
+        LeaderJob job = start(fence -> new CountDownLatch(1).await());
+        claims.take().began().accept(7);
+        job.stop();
+        awaitEnd(job);
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void aJobThatIsStoppedInItsPauseLeavesNoTimer() throws Exception {
+        LeaderJob job = start(fence -> {
+            throw new IllegalStateException("intended");
+        });
+        claims.take().began().accept(7);
+        awaitEnd(job);
+        assertThat(timers).hasSize(1);
+
+        job.stop();
+        assertThat(timers).isEmpty();
     }
 
     @Test
