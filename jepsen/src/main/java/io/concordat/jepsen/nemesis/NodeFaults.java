@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.function.ToLongFunction;
@@ -87,10 +88,25 @@ final class NodeFaults {
 
     static Nemesis stop() {
         String description = "stops node processes in an orderly way (SIGTERM) and starts them again later";
-        return nodes("stop", description, (context, nodes) -> {
-            context.processes().stopAll(nodes);
-            return () -> context.start(nodes);
-        });
+        Injection injection = (context, target) -> {
+            // A leader that stops transfers its leadership. As with "transfer", the new leader is the sign.
+            AtomicInteger signs = new AtomicInteger();
+            return inject(context, target, signs::get, (same, nodes) -> {
+                boolean led = context.cluster().leader().filter(nodes::contains).isPresent();
+                context.processes().stopAll(nodes);
+                return () -> {
+                    if (led
+                            && context.cluster()
+                                    .leader()
+                                    .filter(next -> !nodes.contains(next))
+                                    .isPresent()) {
+                        signs.incrementAndGet();
+                    }
+                    context.start(nodes);
+                };
+            });
+        };
+        return Nemesis.of("stop", description, injection).withTargets(ALL);
     }
 
     /** A stopped process does not notice the pause, as in a long garbage collection. */

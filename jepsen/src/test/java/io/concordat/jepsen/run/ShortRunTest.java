@@ -75,6 +75,14 @@ class ShortRunTest {
         }
     }
 
+    @Tag("nightly")
+    @Test
+    void aStoppedLeaderCountsAsTestedEvenIfNoClientNoticesItsHandover() {
+        RunResult result = run(RAFT.under("stop:leader"), "counter").join();
+        result.assertLinearizable();
+        assertThat(result.counts().get("stop").signs()).isPositive();
+    }
+
     private static CompletableFuture<RunResult> run(ClusterUnderTest cluster, String workload) {
         return CompletableFuture.supplyAsync(
                 () -> cluster.run(ClusterWorkloads.named(workload)), task -> new Thread(task).start());
