@@ -112,12 +112,7 @@ public final class FaultImpact {
 
     /** By nemesis; one that never struck has zeros if it is among {@code names}. */
     static Map<String, Count> counts(List<String> names, List<Call> calls, List<FaultSpan> faults) {
-        // What follows the last fault is the reading back, which has another load.
-        long last = faults.stream().mapToLong(FaultSpan::to).max().orElse(0);
-        List<Call> calm = calls.stream()
-                .filter(call -> call.from() < last && faults.stream().noneMatch(call::affectedBy))
-                .toList();
-        Yardstick yardstick = new Yardstick(calm, faults);
+        Yardstick yardstick = new Yardstick(calls, faults);
         Map<String, Count> counts = new TreeMap<>();
         for (String name : names) {
             List<FaultSpan> own =

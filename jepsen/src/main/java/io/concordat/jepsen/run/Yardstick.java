@@ -5,12 +5,12 @@ import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
 import io.concordat.jepsen.run.FaultImpact.Call;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Tells whether faults have delayed operations, by comparing those with calm operations. Any run has outliers, such as
@@ -33,16 +33,22 @@ final class Yardstick {
     private final List<Call> usual;
 
     private final long lateNanos;
-    private final Map<String, Long> medians;
+
+    /** The successes while no fault was in effect. Pauses are short, so this includes the aftermath of faults. */
+    private final Map<String, List<Call>> betweenFaults;
 
     /**
      * The first half of the operations before the first fault is the warm-up, in which the nodes compile their code.
      *
-     * @param calm the operations that touch no fault, in the order of their completions
+     * @param calls in the order of their completions
      */
-    Yardstick(List<Call> calm, List<FaultSpan> faults) {
+    Yardstick(List<Call> calls, List<FaultSpan> faults) {
         long first = faults.stream().mapToLong(FaultSpan::from).min().orElse(Long.MAX_VALUE);
-        this.calm = calm;
+        // What follows the last fault is the reading back, which has another load.
+        long last = faults.stream().mapToLong(FaultSpan::to).max().orElse(0);
+        calm = calls.stream()
+                .filter(call -> call.from() < last && faults.stream().noneMatch(call::affectedBy))
+                .toList();
         usual = calm.stream()
                 .skip(calm.stream().filter(call -> call.to() < first).count() / 2)
                 .filter(call -> call.end() != HistoryEvent.Type.INFO)
@@ -51,7 +57,9 @@ final class Yardstick {
                 .filter(call -> call.end() == HistoryEvent.Type.OK)
                 .toList();
         lateNanos = good.isEmpty() ? NEVER_LATE : Math.max(MIN_LATE_NANOS, 2 * quantile(good, USUAL_SHARE));
-        medians = medians(good);
+        betweenFaults = byFunction(calls.stream()
+                .filter(call -> call.from() < last && call.end() == HistoryEvent.Type.OK)
+                .filter(call -> faults.stream().noneMatch(f -> call.overlaps(f) || call.answeredDuring(f))));
     }
 
     /** A compare-and-set fails without any fault, and on an overloaded machine operations time out. */
@@ -82,13 +90,13 @@ final class Yardstick {
     int delayed(List<Call> answers, List<FaultSpan> faults, boolean proved) {
         List<Predicate<Call>> delays = new ArrayList<>();
         for (FaultSpan fault : faults) {
-            medians(answers.stream().filter(call -> call.answeredDuring(fault)).toList())
-                    .forEach((f, median) -> {
-                        Long calm = medians.get(f);
-                        if (calm != null && median > 2 * calm) {
+            byFunction(answers.stream().filter(call -> call.answeredDuring(fault)))
+                    .forEach((f, during) -> {
+                        long doubled = 2 * medianAround(fault, f, during.size());
+                        if (during.size() >= FEWEST_FOR_MEDIAN && quantile(during, 0.5) > doubled) {
                             delays.add(call -> call.answeredDuring(fault)
                                     && call.invocation().f().equals(f)
-                                    && call.nanos() > 2 * calm);
+                                    && call.nanos() > doubled);
                         }
                     });
         }
@@ -98,6 +106,26 @@ final class Yardstick {
         return (int) answers.stream()
                 .filter(call -> delays.stream().anyMatch(delay -> delay.test(call)))
                 .count();
+    }
+
+    /**
+     * The median of a function just before a fault or just after it, whichever is higher. Latencies drift: on a small
+     * machine, they fall for a minute while the nodes compile their code. A drift never rises above both sides.
+     *
+     * @param sample how many operations to take from both sides together
+     */
+    private long medianAround(FaultSpan fault, String f, int sample) {
+        List<Call> alike = betweenFaults.getOrDefault(f, List.of());
+        int split =
+                (int) alike.stream().filter(call -> call.to() < fault.from()).count();
+        int each = Math.max(FEWEST_FOR_MEDIAN, sample / 2);
+        List<Call> before = alike.subList(Math.max(0, split - each), split);
+        List<Call> after = alike.subList(split, Math.min(alike.size(), split + each));
+        return Stream.of(before, after)
+                .filter(side -> side.size() >= FEWEST_FOR_MEDIAN)
+                .mapToLong(side -> quantile(side, 0.5))
+                .max()
+                .orElse(NEVER_LATE);
     }
 
     private boolean isLate(Call call) {
@@ -140,17 +168,9 @@ final class Yardstick {
         return stalled >= BEYOND_CHANCE * lateNanos;
     }
 
-    /** For each function apart, because the median of fast reads and slow writes jumps between the two. */
-    private static Map<String, Long> medians(List<Call> calls) {
-        Map<String, Long> medians = new HashMap<>();
-        calls.stream()
-                .collect(Collectors.groupingBy(call -> call.invocation().f()))
-                .forEach((f, alike) -> {
-                    if (alike.size() >= FEWEST_FOR_MEDIAN) {
-                        medians.put(f, quantile(alike, 0.5));
-                    }
-                });
-        return medians;
+    /** Medians are taken for each function apart, because that of fast reads and slow writes jumps between them. */
+    private static Map<String, List<Call>> byFunction(Stream<Call> calls) {
+        return calls.collect(Collectors.groupingBy(call -> call.invocation().f()));
     }
 
     private static long quantile(List<Call> calls, double share) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +65,53 @@ class FaultImpactTest {
         steady(10_000, 15_000, 10);
 
         assertThat(fromTenToFifteenSeconds().slow()).isEqualTo(499);
+    }
+
+    private FaultImpact.Count fiveSecondsFrom(long... millis) {
+        return counts(LongStream.of(millis)
+                        .mapToObj(from -> fault("pause", from, from + 5_000, 0, true))
+                        .toArray(FaultSpan[]::new))
+                .get("pause");
+    }
+
+    @Test
+    void aRaisedMedianIsHarmEvenIfTheNodesWereSlowerStillAtFirst() {
+        steady(0, 15_000, 100);
+        steady(15_000, 17_000, 10);
+        steady(17_000, 22_000, 50);
+        steady(22_000, 24_000, 10);
+        steady(24_000, 29_000, 50);
+
+        assertThat(fiveSecondsFrom(10_000, 17_000, 24_000).slow()).isEqualTo(2 * 99);
+    }
+
+    @Test
+    void nodesThatWarmUpDuringTheFaultsProveNothing() {
+        steady(0, 10_000, 15);
+        steady(10_000, 15_000, 12);
+        steady(15_000, 30_000, 3);
+
+        assertThat(fiveSecondsFrom(10_000, 25_000).tested()).isFalse();
+    }
+
+    @Test
+    void nodesThatStaySlowBetweenTheFaultsProveNothing() {
+        steady(0, 10_000, 3);
+        steady(10_000, 22_000, 10);
+
+        assertThat(fiveSecondsFrom(10_000, 17_000).tested()).isFalse();
+    }
+
+    @Test
+    void aFaultWithoutDurationIsComparedWithWhatFollowsItsAftermath() {
+        steady(0, 10_000, 3);
+        steady(10_001, 12_000, 10);
+        steady(12_000, 14_000, 3);
+
+        assertThat(counts(fault("pause", 10_000, 10_000, 0, true), fault("kill", 14_000, 14_000, 0, true))
+                        .get("pause")
+                        .slow())
+                .isEqualTo(199);
     }
 
     @Test
