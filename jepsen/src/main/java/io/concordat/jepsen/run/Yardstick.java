@@ -34,7 +34,7 @@ final class Yardstick {
 
     private final long lateNanos;
 
-    /** The successes while no fault was in effect. Pauses are short, so this includes the aftermath of faults. */
+    /** The successes while no fault was in effect. Pauses are short, so these may follow a fault closely. */
     private final Map<String, List<Call>> betweenFaults;
 
     /**
@@ -109,23 +109,26 @@ final class Yardstick {
     }
 
     /**
-     * The median of a function just before a fault or just after it, whichever is higher. Latencies drift: on a small
-     * machine, they fall for a minute while the nodes compile their code. A drift never rises above both sides.
+     * The median of a function just before a fault or after its aftermath, whichever is higher. Latencies drift: on a
+     * small machine, they fall for a minute while the nodes compile their code. A drift does not rise above both sides.
+     * Many faults have too few operations after them, and the side before suffices while latencies fall.
      *
      * @param sample how many operations to take from both sides together
      */
     private long medianAround(FaultSpan fault, String f, int sample) {
         List<Call> alike = betweenFaults.getOrDefault(f, List.of());
-        int split =
-                (int) alike.stream().filter(call -> call.to() < fault.from()).count();
         int each = Math.max(FEWEST_FOR_MEDIAN, sample / 2);
-        List<Call> before = alike.subList(Math.max(0, split - each), split);
-        List<Call> after = alike.subList(split, Math.min(alike.size(), split + each));
-        return Stream.of(before, after)
-                .filter(side -> side.size() >= FEWEST_FOR_MEDIAN)
-                .mapToLong(side -> quantile(side, 0.5))
-                .max()
-                .orElse(NEVER_LATE);
+        List<Call> before =
+                alike.stream().filter(call -> call.to() < fault.from()).toList();
+        List<Call> after = alike.stream()
+                .filter(call -> call.from() > fault.to() && !call.affectedBy(fault))
+                .limit(each)
+                .toList();
+        if (before.size() < FEWEST_FOR_MEDIAN) {
+            return NEVER_LATE;
+        }
+        long median = quantile(before.subList(Math.max(0, before.size() - each), before.size()), 0.5);
+        return after.size() < FEWEST_FOR_MEDIAN ? median : Math.max(median, quantile(after, 0.5));
     }
 
     private boolean isLate(Call call) {

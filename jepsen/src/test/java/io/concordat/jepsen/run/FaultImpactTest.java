@@ -97,21 +97,41 @@ class FaultImpactTest {
     @Test
     void nodesThatStaySlowBetweenTheFaultsProveNothing() {
         steady(0, 10_000, 3);
-        steady(10_000, 22_000, 10);
+        steady(10_000, 23_000, 10);
 
-        assertThat(fiveSecondsFrom(10_000, 17_000).tested()).isFalse();
+        assertThat(fiveSecondsFrom(10_000, 18_000).tested()).isFalse();
     }
 
     @Test
-    void aFaultWithoutDurationIsComparedWithWhatFollowsItsAftermath() {
+    void aDelayThatOutlastsItsFaultDoesNotHideItself() {
+        steady(0, 10_000, 3);
+        steady(10_000, 22_000, 10);
+
+        assertThat(counts(fault("pause", 10_000, 15_000, 0, true), fault("kill", 17_000, 22_000, 0, true))
+                        .get("pause")
+                        .tested())
+                .isTrue();
+    }
+
+    @Test
+    void withTooFewAnswersBeforeAFaultItsMedianProvesNothing() {
+        steady(5_000, 10_000, 400);
+        steady(10_000, 15_000, 200);
+        steady(15_000, 25_000, 50);
+
+        assertThat(fiveSecondsFrom(10_000, 20_000).tested()).isFalse();
+    }
+
+    @Test
+    void theAftermathOfAFaultWithoutDurationIsNoYardstickForTheNext() {
         steady(0, 10_000, 3);
         steady(10_001, 12_000, 10);
-        steady(12_000, 14_000, 3);
+        steady(12_001, 14_000, 10);
 
-        assertThat(counts(fault("pause", 10_000, 10_000, 0, true), fault("kill", 14_000, 14_000, 0, true))
+        assertThat(counts(fault("pause", 10_000, 10_000, 0, true), fault("pause", 12_000, 12_000, 0, true))
                         .get("pause")
                         .slow())
-                .isEqualTo(199);
+                .isEqualTo(2 * 199);
     }
 
     @Test
