@@ -95,7 +95,8 @@ class DeadBehindProxyTest {
                     false,
                     false,
                     false,
-                    Bytes.EMPTY);
+                    Bytes.EMPTY,
+                    "");
             assertThat(oldMember.dial(cluster.peerAddress(2), null, hello)).isEqualTo("welcome");
         }
         second.await("connected 1");

@@ -265,7 +265,8 @@ class FloodTest {
                 false,
                 false,
                 false,
-                Bytes.EMPTY);
+                Bytes.EMPTY,
+                "");
     }
 
     private static byte[] wire(Frame frame) {

@@ -74,7 +74,8 @@ class HostilePortTest {
                     false,
                     false,
                     false,
-                    Bytes.EMPTY);
+                    Bytes.EMPTY,
+                    "");
             try (Socket socket = open(transport.clientAddress())) {
                 socket.getOutputStream().write(wire(hello.toFrame()));
                 byte[] answer = socket.getInputStream().readAllBytes();
@@ -303,7 +304,8 @@ class HostilePortTest {
                 false,
                 false,
                 false,
-                Bytes.EMPTY);
+                Bytes.EMPTY,
+                "");
     }
 
     private static int answerTo(InetSocketAddress port, byte[] opening) throws Exception {

@@ -223,7 +223,8 @@ class IdentityTest {
                 false,
                 false,
                 false,
-                Bytes.EMPTY);
+                Bytes.EMPTY,
+                "");
     }
 
     private static Hello with(
@@ -244,6 +245,7 @@ class IdentityTest {
                 false,
                 false,
                 false,
-                Bytes.EMPTY);
+                Bytes.EMPTY,
+                "");
     }
 }

@@ -127,7 +127,8 @@ public final class PortFlood {
                 true,
                 false,
                 false,
-                Bytes.EMPTY);
+                Bytes.EMPTY,
+                "");
         List<Channel> channels = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             CompletableFuture<Channel> greeted = new CompletableFuture<>();

@@ -2,6 +2,7 @@ package io.concordat.net.internal.trust;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Release;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.SettingValues;
@@ -121,7 +122,8 @@ public record Endpoint(
                 enrolment.history() != null,
                 self != 0,
                 true,
-                Bytes.EMPTY);
+                Bytes.EMPTY,
+                Release.NUMBER);
     }
 
     /** Dials a node that must prove one of the {@code pinned} keys, unless the cluster is insecure. */

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param readsLinks whether the sender wants to hear to which nodes the receiver is connected; false before release 0.4
  * @param pulses whether the sender exchanges the pulses of {@code Liveness}; false before release 0.10
  * @param address the IP address at which a node that dials listens; empty if it has not said so
+ * @param release that of the sender, such as {@code 0.15.0}; empty before release 0.15
  */
 public record Hello(
         int minVersion,
@@ -52,7 +53,8 @@ public record Hello(
         boolean followsEpochs,
         boolean readsLinks,
         boolean pulses,
-        Bytes address) {
+        Bytes address,
+        String release) {
     static final int MIN_VERSION = 1;
     static final int MAX_VERSION = 1;
     private static final int FOLLOWS_EPOCHS = 1;
@@ -86,7 +88,8 @@ public record Hello(
                 .setEpoch(epoch)
                 .setAbilities(
                         (followsEpochs ? FOLLOWS_EPOCHS : 0) | (readsLinks ? READS_LINKS : 0) | (pulses ? PULSES : 0))
-                .setAddress(Protobuf.string(address)));
+                .setAddress(Protobuf.string(address))
+                .setRelease(release));
         return Frame.of(Frame.Kind.HELLO, 0, header, Bytes.EMPTY);
     }
 
@@ -99,6 +102,9 @@ public record Hello(
         ConnectionRole role = ConnectionRole.of(wire.getRole());
         if (wire.getEpoch() < 0) {
             throw new MalformedException("hello: epoch " + Long.toUnsignedString(wire.getEpoch()) + " is too large");
+        }
+        if (!VALUE.matcher(wire.getRelease()).matches()) {
+            throw new MalformedException("hello: a malformed release");
         }
         return new Hello(
                 wire.getMinVersion(),
@@ -118,7 +124,8 @@ public record Hello(
                 (wire.getAbilities() & FOLLOWS_EPOCHS) != 0,
                 (wire.getAbilities() & READS_LINKS) != 0,
                 (wire.getAbilities() & PULSES) != 0,
-                Protobuf.bytes(wire.getAddress()));
+                Protobuf.bytes(wire.getAddress()),
+                wire.getRelease());
     }
 
     public Hello inEpoch(long other) {
@@ -150,7 +157,8 @@ public record Hello(
                 followsEpochs,
                 readsLinks,
                 pulses,
-                listening);
+                listening,
+                release);
     }
 
     /** Checks what must agree in every connection; null if it does. */

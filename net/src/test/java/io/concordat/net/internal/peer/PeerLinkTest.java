@@ -120,7 +120,8 @@ class PeerLinkTest {
                 false,
                 false,
                 false,
-                Bytes.EMPTY);
+                Bytes.EMPTY,
+                "");
         return probe.dial(cluster.peerAddress(2), null, hello);
     }
 }

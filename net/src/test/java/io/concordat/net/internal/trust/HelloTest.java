@@ -46,7 +46,8 @@ class HelloTest {
             true,
             true,
             true,
-            Bytes.fromHex("0a000001"));
+            Bytes.fromHex("0a000001"),
+            "0.15.0");
 
     @Test
     void decodingReturnsWhatWasEncoded() throws MalformedException {
@@ -103,6 +104,7 @@ class HelloTest {
                             Stream.of(0, 1, 15, 33, 63, 65)
                                     .map(n -> ByteString.copyFrom(new byte[n]))
                                     .toList();
+                        case STRING -> List.of("", "0", "\n", "9".repeat(65));
                         case MESSAGE ->
                             List.of(
                                     List.of(),
@@ -120,6 +122,15 @@ class HelloTest {
                         .isTrue();
             }
         }
+    }
+
+    @Test
+    void theReleaseMayBeMissingButNotMalformed() throws Exception {
+        HelloWire.Hello full = HelloWire.Hello.parseFrom(FULL.toFrame().header().toArray());
+        assertThat(mismatch(full.toBuilder().clearRelease())).isNull();
+        assertThat(mismatch(full.toBuilder().setRelease("7.0.0-rc1"))).isNull();
+        assertThatThrownBy(() -> mismatch(full.toBuilder().setRelease("0.15\nERROR")))
+                .isInstanceOf(MalformedException.class);
     }
 
     @Test
