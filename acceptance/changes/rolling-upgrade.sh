@@ -57,7 +57,7 @@ while_mixed() {
   if [ "$RELEASE" = 0.2 ]; then
     expect "$protocol: upgrade is refused" is_refused c upgrade
   else
-    expect "$protocol: a client is added" c client add --name mixed
+    expect "$protocol: a client is added" c client add --name mixed --all
     expect "$protocol: a setting changes" c config set limits.name-bytes 1KiB
     expect "$protocol: the release changes a setting" old config unset limits.name-bytes --cluster "$DIR" --timeout 60s
   fi

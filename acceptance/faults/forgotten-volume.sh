@@ -60,7 +60,7 @@ for run in 1 2; do
   serve "old$run" "fill:astray$run:100"
   for node in 1 2 3; do expect "member $node warns of the old copy" grep -q 'other-log' "$STATE/old$run-$node.log"; done
   "$CONCORDAT" snapshot save --all --cluster "$C" --timeout 2m > /dev/null || exit 1
-  "$CONCORDAT" client add --name "astray$run" --cluster "$C" --timeout 2m > /dev/null || exit 1
+  "$CONCORDAT" client add --name "astray$run" --all --cluster "$C" --timeout 2m > /dev/null || exit 1
   signal_programs TERM 1 2 3
 done
 

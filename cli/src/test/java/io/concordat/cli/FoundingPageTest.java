@@ -104,10 +104,10 @@ class FoundingPageTest {
             assertThat(admin.configuration().roster().protocol()).isEqualTo("pbft");
             assertThat(admin.configuration().roster().voters()).hasSize(5);
             assertThat(admin.rights("member-e")).contains(List.of(Right.read("registry", "")));
-            assertThatThrownBy(() -> admin.addClient("generated", false)).hasMessageContaining("--line");
+            assertThatThrownBy(() -> admin.addUnrestrictedClient("generated")).hasMessageContaining("--line");
         }
         follow("concordat config set protocol raft --cluster d/admin # exits with 8");
-        follow("concordat client add --name generated --cluster a/admin # exits with 2");
+        follow("concordat client add --name generated --all --cluster a/admin # exits with 2");
         follow("concordat verify auditor/receipt.json --keys auditor/cluster.toml # prints clientName: d.shop");
         follow("concordat prepare b/new --client --name b.shop > other.txt");
         follow("concordat client rotate-key a.shop --line other.txt --cluster a/admin # exits with 2");

@@ -7,6 +7,8 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.Right;
+import io.concordat.change.internal.ClientRights;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.MemberKeys;
@@ -53,6 +55,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -214,10 +217,28 @@ public final class ClusterChanges {
 
     /**
      * Any change. {@code edit} gets the present configuration, already with the number of the next epoch. It may be
-     * called several times, on the client's loop, and must not block. Settings are checked only by the nodes.
+     * called several times, on the client's loop, and must not block. Settings are checked only by the nodes. A
+     * client that it adds needs {@linkplain Configuration#withRights rights}.
      */
     public CompletableFuture<Configuration> change(UnaryOperator<Configuration> edit, Duration timeout) {
-        return change((next, survey) -> edit.apply(next), timeout);
+        return change(edit, client -> false, timeout);
+    }
+
+    /** A change that may add clients with all rights: those that {@code unrestricted} accepts. */
+    public CompletableFuture<Configuration> change(
+            UnaryOperator<Configuration> edit, Predicate<EnrolledClient> unrestricted, Duration timeout) {
+        return change((next, survey) -> withNamedRights(next, edit.apply(next), unrestricted), timeout);
+    }
+
+    private static Configuration withNamedRights(
+            Configuration before, Configuration edited, Predicate<EnrolledClient> unrestricted) {
+        for (EnrolledClient client : ClientRights.newlyUnrestricted(before, edited)) {
+            if (!unrestricted.test(client)) {
+                throw new IllegalArgumentException("no right is named for the new client '" + client.name()
+                        + "'; pass its rights, or call addUnrestrictedClient to let it read and write everything");
+            }
+        }
+        return edited;
     }
 
     private CompletableFuture<Configuration> change(
@@ -425,12 +446,24 @@ public final class ClusterChanges {
                                 .toList());
     }
 
-    /** Enrols a key, or gives an enrolled one this name and role. */
+    /** Enrols an administrator, or gives an enrolled key this name and role. A new client needs rights. */
     public CompletableFuture<Configuration> addClient(EnrolledClient added, Duration timeout) {
-        return change(
-                next -> next.withClients(Stream.concat(others(next, added.key()), Stream.of(added))
-                        .toList()),
-                timeout);
+        return change(next -> enrolled(next, added), timeout);
+    }
+
+    /** Enrols a key that has only {@code rights} from its first moment. */
+    public CompletableFuture<Configuration> addClient(EnrolledClient added, List<Right> rights, Duration timeout) {
+        return change(next -> enrolled(next, added).withRights(added.key(), rights), timeout);
+    }
+
+    /** Enrols a key that may read and write everything. */
+    public CompletableFuture<Configuration> addUnrestrictedClient(EnrolledClient added, Duration timeout) {
+        return change(next -> enrolled(next, added).withoutRestriction(added.key()), added::equals, timeout);
+    }
+
+    private static Configuration enrolled(Configuration next, EnrolledClient added) {
+        return next.withClients(
+                Stream.concat(others(next, added.key()), Stream.of(added)).toList());
     }
 
     /** Nodes refuse the key from now on. Its sessions expire as usual, because their holders rely on their leases. */

@@ -117,7 +117,7 @@ class CertifiedMembersTest {
         try (ConcordatAdmin admin = administrator()) {
             SecretFile.create(
                     home.resolve("client.toml"),
-                    admin.addClient("shop", false) + "[tls]\nca = 'ca.pem'\ncertificate = 'own.pem'\n");
+                    admin.addUnrestrictedClient("shop") + "[tls]\nca = 'ca.pem'\ncertificate = 'own.pem'\n");
         }
         assertServes(ConcordatClient.connect(home.resolve("client.toml"), home.resolve("a/cluster.toml"), TIMEOUT));
         assertThatARefusedClientRecovers();

@@ -155,7 +155,7 @@ class ClusterRecoveryTest {
         Path early = cluster.directory.resolve("early");
         try (cluster;
                 ConcordatAdmin admin = cluster.startAll().admin()) {
-            admin.addClient("payroll", false);
+            admin.addUnrestrictedClient("payroll");
             admin.addGroup("more", List.of("counter"));
             TicketCluster.add(cluster.client().group("more"), 3);
         }
@@ -219,7 +219,7 @@ class ClusterRecoveryTest {
             cluster.add(7);
             admin.addGroup("more", List.of("counter"));
             TicketCluster.add(cluster.client().group("more"), 3);
-            admin.addClient("shop", false);
+            admin.addUnrestrictedClient("shop");
             last = admin.set("limits.name-bytes", "100");
             cluster.add(1);
         }

@@ -161,7 +161,7 @@ class ConcordatAdminTest {
     @Test
     void keysGroupsAndSettingsChangeWhileClientsRun() throws Exception {
         start(3);
-        ConcordatClient shop = connect(admin.addClient("shop", false));
+        ConcordatClient shop = connect(admin.addUnrestrictedClient("shop"));
         assertThat(shop.counters().add("n", 1).join().orThrow()).isEqualTo(1);
 
         assertThatThrownBy(() -> admin.set("limits.state-bytes", "1GiB"))

@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,13 +60,24 @@ class RightsTest {
     }
 
     @Test
-    void aRotatedKeyMayStillSetLimits() throws Exception {
+    void aNewKeyNeedsNamedRightsAndKeepsThemThroughARotation() throws Exception {
         try (PortCluster cluster = new PortCluster(home.resolve("c"), "raft", 1, Map.of("log.sync", "false"))) {
             cluster.startAll();
             EnrolledClient old = ClientLines.client(ClientLines.prepareClient(home.resolve("old"), "shop"));
             Bytes key = ClientLines.client(ClientLines.prepareClient(home.resolve("new"), ""))
                     .key();
-            cluster.admin.addClient(old);
+            List<ThrowingCallable> withoutRights = List.of(
+                    () -> cluster.admin.addClient(old),
+                    () -> cluster.admin.addClient("shop", false),
+                    () -> cluster.admin.changes().addClient(old, PATIENCE).join(),
+                    () -> cluster.admin.change(
+                            next -> next.withClients(Stream.concat(next.clients().stream(), Stream.of(old))
+                                    .toList())));
+            for (ThrowingCallable adding : withoutRights) {
+                assertThatThrownBy(adding).hasMessageContaining("no right is named for the new client 'shop'");
+            }
+            assertThat(cluster.admin.configuration().epoch()).isZero();
+            cluster.admin.addUnrestrictedClient(old);
             cluster.admin.change(
                     next -> next.withSetting("limiter.keys", old.key().toHex()));
 

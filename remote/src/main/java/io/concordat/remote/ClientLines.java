@@ -25,7 +25,7 @@ import java.util.List;
  * <pre>{@code
  * String line = ClientLines.prepareClient(Path.of("shop"), "shop");
  * // on the administrator's machine:
- * admin.addClient(ClientLines.client(line));
+ * admin.addClient(ClientLines.client(line), List.of(Right.write("main", "counter/shop/")));
  * }</pre>
  *
  * <p>The owner then copies the public files {@code cluster.toml} and {@code epochs} into its directory. Wrong lines,

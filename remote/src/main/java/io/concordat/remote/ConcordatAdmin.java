@@ -51,9 +51,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * All that an administrator does to a running cluster. It changes members, keys, settings, groups, versions and the
@@ -243,36 +243,43 @@ public final class ConcordatAdmin implements AutoCloseable {
         return configuration().clients();
     }
 
-    /** As {@link ClusterChanges#addClient}. */
+    /** Enrols an administrator, or gives an enrolled key this name and role. A new client needs rights. */
     public Configuration addClient(EnrolledClient client) {
         return await(changes.addClient(client, timeout));
     }
 
-    /**
-     * Generates a key and enrols it. Returns the content of its {@code client.toml}, which is a secret. If changes need
-     * several administrators, use {@link ClientLines} instead.
-     */
-    public String addClient(String name, boolean admin) {
-        Ed25519Key key = generatedKey();
-        addClient(checked(() -> new EnrolledClient(name, key.publicKey(), admin)));
-        return new ClientFile(key, admin).write();
-    }
-
     /** Enrols a key that has only {@code rights} from its first moment. */
     public Configuration addClient(EnrolledClient client, List<Right> rights) {
-        return change(next -> checked(() -> next.withClients(Stream.concat(
-                                next.clients().stream()
-                                        .filter(each -> !each.key().equals(client.key())),
-                                Stream.of(client))
-                        .toList())
-                .withRights(client.key(), rights)));
+        return await(changes.addClient(client, rights, timeout));
     }
 
-    /** As {@link #addClient(String, boolean)}, for a client that has only {@code rights}. */
+    /** Enrols a key that may read and write everything. */
+    public Configuration addUnrestrictedClient(EnrolledClient client) {
+        return await(changes.addUnrestrictedClient(client, timeout));
+    }
+
+    /**
+     * Generates a key and enrols it with only {@code rights}. Returns the content of its {@code client.toml}, which is
+     * a secret. If changes need several administrators, use {@link ClientLines} instead.
+     */
     public String addClient(String name, List<Right> rights) {
+        return addGenerated(name, false, client -> addClient(client, rights));
+    }
+
+    /** As {@link #addClient(String, List)}, for a client that may read and write everything. */
+    public String addUnrestrictedClient(String name) {
+        return addGenerated(name, false, this::addUnrestrictedClient);
+    }
+
+    /** As {@link #addClient(String, List)}, for an administrator. Without that role, the key is refused. */
+    public String addClient(String name, boolean admin) {
+        return addGenerated(name, admin, this::addClient);
+    }
+
+    private String addGenerated(String name, boolean admin, Consumer<EnrolledClient> enrol) {
         Ed25519Key key = generatedKey();
-        addClient(checked(() -> new EnrolledClient(name, key.publicKey(), false)), rights);
-        return new ClientFile(key, false).write();
+        enrol.accept(checked(() -> new EnrolledClient(name, key.publicKey(), admin)));
+        return new ClientFile(key, admin).write();
     }
 
     private Ed25519Key generatedKey() {
@@ -550,9 +557,14 @@ public final class ConcordatAdmin implements AutoCloseable {
         return await(changes.renew(timeout));
     }
 
-    /** As {@link ClusterChanges#change}. */
+    /** As {@link ClusterChanges#change(UnaryOperator, Duration)}. */
     public Configuration change(UnaryOperator<Configuration> edit) {
         return await(changes.change(edit, timeout));
+    }
+
+    /** A change that may add clients with all rights: those that {@code unrestricted} accepts. */
+    public Configuration change(UnaryOperator<Configuration> edit, Predicate<EnrolledClient> unrestricted) {
+        return await(changes.change(edit, unrestricted, timeout));
     }
 
     /**

@@ -275,7 +275,7 @@ class LockAdaptersTest {
     void aWithdrawnRightIsReportedAndNotWaitedOut(CapturedOutput log) throws Exception {
         try (ConcordatAdmin admin = ConcordatAdmin.connect(directory.resolve("admin.toml"))) {
             Path file = directory.resolve("restricted.toml");
-            SecretFile.create(file, admin.addClient("restricted", false));
+            SecretFile.create(file, admin.addUnrestrictedClient("restricted"));
             try (ConcordatClient restricted = ConcordatClient.connect(file)) {
                 SimpleLock running = new ConcordatLockProvider(restricted, "")
                         .lock(job("withdrawn", HOUR, ZERO))

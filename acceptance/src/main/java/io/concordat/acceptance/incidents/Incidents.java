@@ -56,9 +56,9 @@ public final class Incidents {
         try (ConcordatAdmin admin =
                         ConcordatAdmin.connect(Path.of(args[0], "admin.toml")).within(PATIENCE);
                 ConcordatClient web =
-                        ConcordatClient.connectWithText(admin.addClient("web", false), cluster, PATIENCE);
+                        ConcordatClient.connectWithText(admin.addUnrestrictedClient("web"), cluster, PATIENCE);
                 ConcordatClient batch =
-                        ConcordatClient.connectWithText(admin.addClient("batch", false), cluster, PATIENCE)) {
+                        ConcordatClient.connectWithText(admin.addUnrestrictedClient("batch"), cluster, PATIENCE)) {
             Incidents inHeap = new Incidents("shop", port, web, batch);
             inHeap.leak("concordat_map_heap_entries", () -> {});
             Incidents onDisk = new Incidents("warehouse", port, web, batch);

@@ -3,7 +3,6 @@ package io.concordat.cli.change;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
-import io.concordat.change.Right;
 import io.concordat.change.internal.ClientNames;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.cli.CommandFailed;
@@ -29,9 +28,8 @@ import java.util.Map;
  * revoked. An attempt that was interrupted is continued with the same key.
  *
  * @param drawn the identity, unless an earlier attempt has left one
- * @param rights empty for a key without restriction
  */
-record ClientEnrolment(String name, ClientFile drawn, Path directory, List<Right> rights) {
+record ClientEnrolment(String name, ClientFile drawn, Path directory, ClientRightOptions rights) {
     /** Holds the cluster, the name and the epoch of an attempt, until its key is known to be enrolled. */
     private static final String BEGUN = "enrolling";
 
@@ -127,9 +125,9 @@ record ClientEnrolment(String name, ClientFile drawn, Path directory, List<Right
     private long enrol(ConcordatAdmin admin, Bytes key, boolean resumed) throws IOException {
         try {
             EnrolledClient client = new EnrolledClient(name, key, drawn.admin());
-            return (rights.isEmpty() ? admin.addClient(client) : admin.addClient(client, rights)).epoch();
-        } catch (ClientException e) {
-            if (e.code() == ErrorCode.TIMEOUT) {
+            return rights.enrol(admin, client).epoch();
+        } catch (ClientException | CommandFailed e) {
+            if (e instanceof ClientException failed && failed.code() == ErrorCode.TIMEOUT) {
                 throw CommandFailed.of(e)
                         .with(Map.of("file", file().toString()))
                         .next("Repeat the command with --name " + name + ": it continues with the same key.");

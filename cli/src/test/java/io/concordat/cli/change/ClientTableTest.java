@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -82,7 +83,13 @@ class ClientTableTest {
             strings = {
                 "\ufeff# keys\r\n\r\nshop\twrite:g:a#1,read:*:\tshop.txt\r\n\t\t\r\nnew none no name.txt\r\nold all\t",
                 "  old ALL # as before\rnew\u00a0None  no name.txt #later\rshop Read:*: ,  write:g:a#1 ./shop.txt",
-                "Name\tRights\n\"# a, b\"\nshop\t\"write:g:a#1, read:*:\"\tshop.txt\nnew none \"no name.txt\"\nold all"
+                "Name\tRights\n\"# a, b\"\nshop\t\"write:g:a#1, read:*:\"\tshop.txt\nnew\tnone\tno name.txt\nold\tall",
+                "# name, rights, file\nshop write:g:a#1,read:*: shop.txt\nnew none \"no name.txt\"\nold all",
+                "NAME,RIGHTS,LINE-FILE\nshop,\"write:g:a#1,read:*:\",shop.txt\n,,\nnew,none,no name.txt\nold,all,\n",
+                "sep=;\nKeys;;\nRights;Line file;Name\nwrite:g:a#1,read:*:;shop.txt;shop\n"
+                        + "none;no name.txt;new\nall;;old",
+                "Note\tName\tRights\tLine-File\n\"two\nlines\"\told\tall\n# new\tnew\tnone\tno name.txt # today\n"
+                        + "\t#gone\tall\n5\" disk\tshop\twrite:g:a#1,read:*:\tshop.txt"
             })
     void everyWayOfSavingATableGivesTheSameDigest(String text) throws IOException {
         for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16")) {
@@ -131,8 +138,29 @@ class ClientTableTest {
                 arguments("old\tall\n#N/A\tnone", "error value"),
                 arguments("old\tall\n\"#NAME?\"\t\"read:g:a,read:g:b\"", "error value"),
                 arguments("old\tall\n#BEZUG!\t#BEZUG!", "error value"),
-                arguments("\nold\twrite:g:shop #7/\t", "contains ' #'"),
-                arguments("\nold\twrite:g:shop\u00a0# 7\t# note", "contains ' #'"),
+                arguments("\nold\twrite:g:shop #7/\t", "may go on after ' #'"),
+                arguments("\nold\twrite:g:shop\u00a0# 7\t# note", "may go on after ' #'"),
+                arguments("\nold\tread:g:shop #7/", "may go on after ' #'"),
+                arguments("\nold\tread:g: # 5/,read:g:x", "may go on after ' #'"),
+                arguments("old none\n#N/A all", "error value"),
+                arguments("\nold none # a\u2028new all", "unusual line break"),
+                arguments("NAME,RIGHTS\n# left in May\u000bold,none", "unusual line break"),
+                arguments("\nRIGHTS NAME\nall old", "do not begin with NAME RIGHTS"),
+                arguments("\nshop all shop.txt checked", "no column follows LINE-FILE"),
+                arguments("\nold,all", "rights are missing"),
+                arguments("\nNAME,RIGHTS,Rights\nold,all,none", "two columns"),
+                arguments("\nold,none\nNAME,RIGHTS", "above the headings"),
+                arguments("NAME,RIGHTS\nold,read:g:a,write:g:b", "a right stands in place"),
+                arguments("NAME,RIGHTS,NOTE\nold,read:g:a,write:g:b", "the column 'NOTE' has a right"),
+                arguments("NAME,RIGHTS,NOTE\nold,read:g:a,b,note", "column 4 has no heading"),
+                arguments("NAME;RIGHTS;FILE\nold;all;shop.txt", "the column 'FILE' names a file"),
+                arguments("NAME;RIGHTS\nold;read:g:team #1/", "is not a right"),
+                arguments("NAME;RIGHTS\n;none", "name is empty"),
+                arguments("RIGHTS;NAME\nnone;#N/A", "error value"),
+                arguments("RIGHTS;NAME\n#REF!;old", "is not a right"),
+                arguments("NAME;RIGHTS;LINE-FILE\nold;all;#N/A", "error value"),
+                arguments("NAME;RIGHTS;NOTE\nold;all;\"5 inch\nnew;none;", "quote stays open"),
+                arguments("NAME;RIGHTS;NOTE\nold;all;\"5 inch\nnew;none;7\"", "may hide a row"),
                 arguments("NAME\tRIGHTS\nold\t\tall", "RIGHTS cell is empty"),
                 arguments("# NAME\tRIGHTS\tNOTE\nold\t\tall", "RIGHTS cell is empty"),
                 arguments("shop\tnone\tshop.txt\nold\t \tall", "RIGHTS cell is empty"));
@@ -146,26 +174,39 @@ class ClientTableTest {
 
     static Stream<Arguments> typedTables() {
         return Stream.of(
-                arguments("old\t\tread:g:a", "read:g:a", ""),
-                arguments("NAME\t\tRIGHTS\nold\t\tnone\nnew\tall\tno name.txt\t# new", "none", ""),
-                arguments("#NAME\tRIGHTS\n#old\tall\n#WAIT!\task\nold\tnone\t#7 \t# \"a\" 5\" disk", "none", ""),
-                arguments("old\tnone\t\"# a\t\"\"b\"\"\"", "none", ""),
-                arguments("old\tread:g:a # see \"b\n# c \"d", "read:g:a", ""),
-                arguments("old read:g:thread:g:,read:g:x:read:users:", "read:g:thread:g:,read:g:x:read:users:", ""),
-                arguments("old\tread:g:shop #7/", "read:g:shop", "row 1: its last prefix ends"),
-                arguments("old\tread:g: # 5/,read:g:x", "read:g:", "row 1: its last prefix ends"),
-                arguments("#N/A all\nold none", "none", "row 1: it is skipped"),
-                arguments("old none # a\u2028new all", "none", "row 1: its comment goes on"));
+                arguments("old\t\tread:g:a", "read:g:a"),
+                arguments("NAME\t\tRIGHTS\nold\t\tnone\nnew\tall\tno name.txt\t# new", "none"),
+                arguments("#NAME\tRIGHTS\n#old\tall\n#WAIT!\task\nold\tnone\t#7 \t# \"a\" 5\" disk", "none"),
+                arguments("old\tnone\t\"# a\t\"\"b\"\"\"", "none"),
+                arguments("old\tread:g:a # see \"b\n# c \"d", "read:g:a"),
+                arguments("old read:g:thread:g:,read:g:x:read:users:", "read:g:thread:g:,read:g:x:read:users:"));
     }
 
     @ParameterizedTest
     @MethodSource("typedTables")
-    void alignedColumnsAndCommentsStayValidAndDoubtfulOnesGetAWarning(String text, String rights, String warning)
-            throws IOException {
+    void alignedColumnsAndCommentsStayValid(String text, String rights) throws IOException {
         assertThat(RightOptions.shown(applied(text).rights(key("old")))).isEqualTo(rights);
-        assertThat(ClientTable.read(home.resolve("keys.txt")).warnings())
-                .hasSize(warning.isEmpty() ? 0 : 1)
-                .allMatch(given -> given.contains(warning));
+    }
+
+    /** A reader whose time grows with the square of a row's length needs hours for these. */
+    @ParameterizedTest
+    @ValueSource(strings = {"read:g:1/,", ":", " ", "\t", "\"", " #", "A", "\u000b"})
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aRowOfTheLargestSizeIsRefusedInTime(String part) {
+        for (String headings : List.of("", "NAME\tRIGHTS\n")) {
+            String text = headings + "stranger\t" + part.repeat(1_000_000 / part.length()) + "x";
+            assertThatThrownBy(() -> applied(text)).isInstanceOf(CommandFailed.class);
+        }
+    }
+
+    @Test
+    void onlyTheWordAllNamesAllRights() throws IOException {
+        applied("shop all shop.txt\nnew none no name.txt");
+        ClientTable table = ClientTable.read(home.resolve("keys.txt"));
+        assertThat(table.applyTo(PRESENT).clients())
+                .filteredOn(table::namesAllFor)
+                .map(EnrolledClient::name)
+                .containsExactly("shop");
     }
 
     @Test

@@ -79,7 +79,7 @@ class BadCommandTest {
                 .exits(0);
         long fence;
         try (Node node = start()) {
-            live("client add --name payroll --out ./payroll");
+            live("client add --name payroll --all --out ./payroll");
             live("counter add kept 3");
             add(node, "alice", 100);
             try (ConcordatClient payroll = ConcordatClient.connect(

@@ -44,7 +44,7 @@ class InspectHistoryTest {
         }
         try (Node node = start("c/node-1", "0")) {
             add(node, "ledger", 300);
-            live("client add --name other --out ./other");
+            live("client add --name other --all --out ./other");
             add(node, "ledger", 0);
             live("backup ./within");
         }

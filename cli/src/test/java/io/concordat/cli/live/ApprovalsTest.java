@@ -41,7 +41,7 @@ class ApprovalsTest {
         cluster = new TestCluster(home.resolve("a"), 1);
         as("a", "client add --role admin --name b --out " + home.resolve("b")).exits(0);
         as("a", "client add --role admin --name c --out " + home.resolve("c")).exits(0);
-        as("a", "client add --name shop --out " + home.resolve("shop")).exits(0);
+        as("a", "client add --name shop --all --out " + home.resolve("shop")).exits(0);
         invite = "member add --host 127.0.0.1 --base-port " + PortAllocator.freeRun(10);
         as("a", invite).exits(0);
         assertThat(as("a", "change ls").exits(0).out()).isEmpty();

@@ -110,9 +110,9 @@ public class AuditorTest {
         });
         stage("compact", "whole", cluster -> backUpAndPay(cluster, 3));
         stage("changed", "compact", cluster -> {
-            administer(cluster, "client add --name payroll --out " + cluster + "/payroll");
+            administer(cluster, "client add --name payroll --all --out " + cluster + "/payroll");
             pay(cluster, "alice 0");
-            administer(cluster, "client add --name another --out " + cluster + "/another");
+            administer(cluster, "client add --name another --all --out " + cluster + "/another");
         });
         stage("later", "changed", cluster -> backUpAndPay(cluster, 1));
         long end = EpochsFile.read(stages.resolve("later"), ClusterFile.read(keys("later")))

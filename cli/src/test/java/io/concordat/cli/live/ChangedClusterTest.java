@@ -65,13 +65,18 @@ class ChangedClusterTest {
                             "config set tls false", "cannot change",
                             "member promote 9", "not among the members [1, 2, 3]",
                             "member add --host a,b", "not a host",
-                            "client add --name ../up", "cannot be the name",
+                            "client add --name ../up --all", "cannot be the name",
                             "client revoke nobody", "no enrolled client")
                     .forEach((command, reason) ->
                             assertThat(cluster.json(command).exits(2).err()).contains(reason));
 
-            assertThat(cluster.json("client add --name cluster-secret").exits(2).err())
+            assertThat(cluster.json("client add --name cluster-secret --all")
+                            .exits(2)
+                            .err())
                     .contains("revoked with the secret");
+
+            assertThat(cluster.json("client add --name shop").exits(2).err()).contains("no right is named", "--all");
+            assertThat(cluster.directory().resolve("clients/shop")).doesNotExist();
 
             cluster.stop(3);
             assertThat(cluster.json("member remove 1").exits(3).err()).contains("would lose the quorum", "node 3");

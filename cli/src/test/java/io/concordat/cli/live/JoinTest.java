@@ -254,16 +254,19 @@ class JoinTest {
     void anInterruptedClientAddContinuesWithItsKeyUnlessThatWasRevoked() throws Exception {
         Path mark = cluster.directory().resolve("clients/shop/enrolling");
         String attempt = cluster.facts().id().toHex() + " shop 0";
-        Object key = cluster.json("client add --name shop").exits(0).object().get("key");
+        Object key =
+                cluster.json("client add --name shop --all").exits(0).object().get("key");
         assertThat(mark).doesNotExist();
 
         Files.writeString(mark, attempt);
         cluster.json("client add --name shop --role admin").exits(2);
-        assertThat(cluster.json("client add --name shop").exits(0).object()).containsEntry("key", key);
+        assertThat(cluster.json("client add --name shop --all").exits(0).object())
+                .containsEntry("key", key);
 
         Files.writeString(mark, attempt);
         cluster.json("client revoke shop").exits(0);
-        assertThat(cluster.json("client add --name shop").exits(0).object()).doesNotContainEntry("key", key);
+        assertThat(cluster.json("client add --name shop --all").exits(0).object())
+                .doesNotContainEntry("key", key);
     }
 
     @Test

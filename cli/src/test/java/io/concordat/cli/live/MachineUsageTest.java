@@ -132,7 +132,7 @@ class MachineUsageTest {
             String cluster = Files.readString(home.resolve("cluster.toml"));
             for (String name : List.of("web", SECRET + "@example.org")) {
                 try (ConcordatClient client =
-                        ConcordatClient.connectWithText(admin.addClient(name, false), cluster, PATIENCE)) {
+                        ConcordatClient.connectWithText(admin.addUnrestrictedClient(name), cluster, PATIENCE)) {
                     List.of("a", "b", "disk").forEach(group -> shop(client.group(group, CODEC), SECRET + name));
                 }
             }

@@ -66,7 +66,7 @@ final class ChangeNemeses {
         admin.clients().stream()
                 .filter(client -> client.name().equals(name))
                 .findFirst()
-                .ifPresentOrElse(client -> admin.revokeClient(client.key()), () -> admin.addClient(name, false));
+                .ifPresentOrElse(client -> admin.revokeClient(client.key()), () -> admin.addUnrestrictedClient(name));
     }
 
     /** Raft tolerates no Byzantine node, so a run has either this fault or that one. */

@@ -51,6 +51,7 @@ public final class SimulatedAdministrator {
                             cluster.decisions.asked(key(0).publicKey(), (present, decided) -> decided.equals(edited));
                             return edited;
                         },
+                        guest -> true,
                         timeout));
     }
 
