@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.leading;
 
+import io.concordat.engine.internal.execution.CopyFloor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -68,7 +69,7 @@ public final class Tenures {
      * @param first the index of its first entry
      * @param floor see {@link io.concordat.change.internal.RestoreFloor}
      */
-    public record Epoch(long first, long floor) {}
+    public record Epoch(long first, long floor, CopyFloor copy) {}
 
     public void add(Claim claim) {
         if (!stopped) {
@@ -106,7 +107,8 @@ public final class Tenures {
         leadsFrom = usable;
         if (entry != 0 && now.executed() >= entry) {
             // The log of a group that was added after a restore begins at 1, and the lost cluster may have had it too.
-            begin(entry < epoch.floor() ? epoch.floor() + entry : entry);
+            long fence = entry < epoch.floor() ? epoch.floor() + entry : entry;
+            begin(epoch.copy().floor() > epoch.floor() ? epoch.copy().fenceAt(entry) : fence);
         }
     }
 

@@ -210,7 +210,7 @@ public final class LogContents {
         }
     }
 
-    private void add(LogEntry entry) {
+    void add(LogEntry entry) {
         if (terms.isEmpty() || terms.get(terms.size() - 1).term() != entry.term()) {
             terms.add(new TermRun(entry.index(), entry.term()));
         }

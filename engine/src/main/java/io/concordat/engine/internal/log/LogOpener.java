@@ -1,7 +1,10 @@
 package io.concordat.engine.internal.log;
 
+import io.concordat.batch.GroupContext;
+import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.CopyNotice;
 import io.concordat.config.Membership;
 import io.concordat.engine.disk.Completion.Awaited;
 import io.concordat.engine.disk.KeyValueStore;
@@ -19,8 +22,10 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart.Recovery;
+import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The steps from a disk to an open log. */
@@ -59,7 +64,8 @@ final class LogOpener {
                 starts.boot());
     }
 
-    OpenedLog open() throws StorageException {
+    /** {@code wallMillis} is asked only if the group's only member starts from a copy. */
+    OpenedLog open(LongSupplier wallMillis) throws StorageException {
         Watermark watermark = slots.found();
         StoredHardState stored = storedHardState(setup);
         LogContents contents = LogContents.walk(
@@ -76,6 +82,12 @@ final class LogOpener {
         boolean empty = contents.tail.index() == 0;
         if (empty) {
             contents = LogContents.ofGenesis(setup);
+        }
+        if (slots.isCopy() && setup.members() == 1 && !empty && recovery instanceof Recovery.Intact) {
+            // In a term of its own, as if it had been elected. The watermark names this file only afterwards, so a
+            // crash in between repeats the notice.
+            hardState = new HardState(Math.max(hardState.term(), contents.tail.term()) + 1, owner.node());
+            noteCopy(contents, new StoredHardState(owner, hardState, stored.bootCounter()), wallMillis.getAsLong());
         }
         LogTail lost = watermark != null && mustReturn(recovery, watermark, contents.tail) ? watermark.tail() : null;
         slots.start(
@@ -99,6 +111,29 @@ final class LogOpener {
                 contents.configurations,
                 contents.lastProposedNanos,
                 boots);
+    }
+
+    private void noteCopy(LogContents contents, StoredHardState elected, long wallMillis) throws StorageException {
+        long index = contents.tail.index() + 1;
+        GroupContext context = setup.contextAt(index);
+        LogEntry notice = LogChain.append(
+                contents.tail.hash(),
+                elected.hardState().term(),
+                CopyNotice.batch(context, index, contents.lastProposedNanos, wallMillis),
+                context);
+        Awaited written = new Awaited();
+        setup.disk()
+                .store()
+                .write(
+                        List.of(RecordLog.put(elected.toRecord()), RecordLog.put(group, RecordOp.Put.of(notice))),
+                        written);
+        written.await("noting the copy");
+        contents.add(notice);
+        Logs.of(LogOpener.class)
+                .info(
+                        "group {}: this directory is a copy, so fences, ids and numbers of messages continue above a"
+                                + " new floor",
+                        Integer.toUnsignedString(group));
     }
 
     /** A copy may be accepted as the original later: the watermark must then still show whether its log is short. */

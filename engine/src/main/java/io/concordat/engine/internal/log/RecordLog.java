@@ -28,6 +28,7 @@ import io.concordat.protocol.SnapshotMark;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,7 +68,12 @@ public final class RecordLog {
      *     another replica; STORAGE_FAILED naming the damaged record
      */
     public static OpenedLog open(LogSetup setup) throws StorageException {
-        return new LogOpener(setup).open();
+        return open(setup, () -> 0);
+    }
+
+    /** As above. If the group's only member starts from a copy, the log gets a {@code CopyNotice} with this clock. */
+    public static OpenedLog open(LogSetup setup, LongSupplier wallMillis) throws StorageException {
+        return new LogOpener(setup).open(wallMillis);
     }
 
     /**
@@ -330,6 +336,13 @@ public final class RecordLog {
             return history == null || epoch >= history.epoch()
                     ? Long.MAX_VALUE
                     : history.boundary(history.following(epoch)).index();
+        }
+
+        /** With learners. */
+        int members() {
+            return history == null
+                    ? genesis.members().size()
+                    : history.roster().members().size();
         }
 
         int voters() {

@@ -22,7 +22,7 @@ import java.util.List;
  * group u32, node u32, sequence u64, boot counter u64, term u64, vote u32, last index u64, last term u64, last hash 32,
  * settled boot u64, number of own starts u8 and the incarnation u64 of each, file id u64, number of peers u8 and for
  * each node u32, boot counter u64, incarnation u64, signature 64, the epoch u64 (0 in version 1), the start
- * that noticed the loss u64, zeros, and CRC32C u32 in the last four bytes, over the whole slot.
+ * that noticed the loss u64, the last file id u64, zeros, and CRC32C u32 in the last four bytes, over the whole slot.
  *
  * @param sequence the later of two intact slots counts
  * @param stateLost the replica has lost its state and has not recovered from its peers yet
@@ -34,6 +34,7 @@ import java.util.List;
  * @param epoch to which hard state and tail belong. Terms begin at 0 in each, so the epoch is compared first
  * @param noticedBy the incarnation that found the latest sign of the state loss. It stands for this disk in READY, so
  *     that the statement outlives a restart. 0 without a loss, and from releases before 0.4, which ignore it
+ * @param lastFileId as {@code fileId}, but kept at a clean stop. 0 from releases before 0.15, which ignore it
  */
 public record Watermark(
         Owner owner,
@@ -46,7 +47,8 @@ public record Watermark(
         long fileId,
         List<PeerIncarnation> peers,
         long epoch,
-        long noticedBy) {
+        long noticedBy,
+        long lastFileId) {
     /** As many as fit a slot. In a larger group, a replica that restarts cannot detect the rollback of some peers. */
     static final int MAX_PEERS = 20;
 
@@ -84,7 +86,8 @@ public record Watermark(
                         lost ? 0 : fileId,
                         peers,
                         logEpoch,
-                        ended || lost ? 0 : noticedBy);
+                        ended || lost ? 0 : noticedBy,
+                        lastFileId);
     }
 
     Bytes encode() {
@@ -112,6 +115,7 @@ public record Watermark(
                 .raw(peer.start().signature()));
         Bytes content = out.u64(epoch)
                 .u64(noticedBy)
+                .u64(lastFileId)
                 .raw(Bytes.wrap(new byte[CRC_AT - out.size()]))
                 .toBytes();
         return new ByteWriter(SlotFile.SLOT_BYTES)
@@ -156,6 +160,7 @@ public record Watermark(
                 (loss & 2) != 0,
                 fileId,
                 peers,
+                in.u64(),
                 in.u64(),
                 in.u64());
     }

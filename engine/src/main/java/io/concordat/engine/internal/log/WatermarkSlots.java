@@ -160,7 +160,16 @@ final class WatermarkSlots {
      * the copy was made, and its peers cannot detect that, because there was no start in between.
      */
     boolean copiedWhileRunning() {
-        return found != null && found.fileId() != 0 && file.fileId() != 0 && !file.hadFileId(found.fileId());
+        return found != null && isOfAnotherFile(found.fileId());
+    }
+
+    /** Whether these slots are a copy, even one that was made after a clean stop. */
+    boolean isCopy() {
+        return copiedWhileRunning() || (found != null && isOfAnotherFile(found.lastFileId()));
+    }
+
+    private boolean isOfAnotherFile(long id) {
+        return id != 0 && file.fileId() != 0 && !file.hadFileId(id);
     }
 
     /** Whether the only sign of a state loss is that the disk was copied, before this start or an earlier one. */
@@ -244,7 +253,8 @@ final class WatermarkSlots {
                 fileId,
                 List.copyOf(peers.values()),
                 epoch,
-                stateLost ? noticedBy : 0);
+                stateLost ? noticedBy : 0,
+                file.fileId());
         try {
             file.write(nextSlot, next.encode());
         } catch (IOException e) {

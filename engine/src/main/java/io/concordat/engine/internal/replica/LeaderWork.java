@@ -21,7 +21,8 @@ final class LeaderWork {
     private final Batcher batcher;
     private final Readiness readiness;
     private final Tenures tenures;
-    private final Tenures.Epoch epoch;
+    private final long first;
+    private final long floor;
 
     LeaderWork(ReplicaContext context, Protocol protocol, Applier applier, Batcher batcher, Readiness readiness) {
         this.context = context;
@@ -30,8 +31,8 @@ final class LeaderWork {
         this.batcher = batcher;
         this.readiness = readiness;
         this.tenures = context.parts().tenures;
-        this.epoch = new Tenures.Epoch(
-                context.boundary().index() + 1, RestoreFloor.of(context.setup().settings()));
+        this.first = context.boundary().index() + 1;
+        this.floor = RestoreFloor.of(context.setup().settings());
     }
 
     /** Before the batches of clients, which could otherwise keep the protocol's window full. */
@@ -49,7 +50,8 @@ final class LeaderWork {
     private void observe(long term) {
         boolean serves = readiness.leader() == context.self();
         boolean inDoubt = !context.parts().standing.allows(Use.ACT_ALONE);
-        tenures.observe(epoch, new Tenures.Standing(term, protocol.leadsFrom(), serves, inDoubt, applier.applied()));
+        Tenures.Standing now = new Tenures.Standing(term, protocol.leadsFrom(), serves, inDoubt, applier.applied());
+        tenures.observe(new Tenures.Epoch(first, floor, applier.copyFloor()), now);
     }
 
     /**

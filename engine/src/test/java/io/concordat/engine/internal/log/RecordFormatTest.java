@@ -35,7 +35,8 @@ class RecordFormatTest {
             77,
             java.util.List.of(peer(1, 4, -5), peer(3, 9, 6)),
             0,
-            7);
+            7,
+            78);
 
     private static PeerIncarnation peer(int node, long boot, long incarnation) {
         return new PeerIncarnation(node, new SignedStart(boot, incarnation, Bytes.wrap(new byte[64])));

@@ -234,6 +234,7 @@ class RecoveryTest {
                 0,
                 List.of(),
                 0,
+                0,
                 0);
         disk.slots(0).write(0, newest.encode());
         refused(ErrorCode.STORAGE_FAILED, "entry 2 of term 1");
