@@ -66,12 +66,12 @@ done
 
 # The steps of docs/use/durable-state.md.
 swap old right
-rm "$C/epochs" "$C"/node-?/epochs || exit 1
+for home in "$C" "$C"/node-?; do "$CONCORDAT" discard epochs "$home" >&2 || exit 1; done
 serve right check:early:10 "check:entries:$ENTRIES" "$LATER" note:forgotten
 LOST=$(result 1 | json lost)
 expect "every acknowledged entry is there" test "$LOST" = 0
 signal_programs TERM 1 2 3
-rm "$C"/node-?/data/snapshots/*/other-log || exit 1
+for home in "$C"/node-?; do "$CONCORDAT" discard other-log "$home" --yes >&2 || exit 1; done
 
 # Member 3 gets new disks, and is killed as soon as it has the snapshot of the others.
 rm -rf "$C"/node-3/data/[!s]* "$C"/node-3/data/{slots,snapshots} "$WORK"/stores-3/* "$C"/node-3-stores

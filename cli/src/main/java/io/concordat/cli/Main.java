@@ -3,6 +3,7 @@ package io.concordat.cli;
 import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Revisions;
 import io.concordat.cli.backup.BackupCommand;
+import io.concordat.cli.backup.DiscardCommands;
 import io.concordat.cli.backup.RecoverCommand;
 import io.concordat.cli.backup.RestoreCommand;
 import io.concordat.cli.bench.BenchCommand;
@@ -267,6 +268,7 @@ public final class Main implements Runnable {
         all.put("backup", BackupCommand.class);
         all.put("restore", RestoreCommand.class);
         all.put("recover", RecoverCommand.class);
+        all.put("discard", DiscardCommands.class);
         all.put("session", SessionCommand.class);
         all.put("call", CallCommand.class);
         all.put("counter", CounterCommands.class);

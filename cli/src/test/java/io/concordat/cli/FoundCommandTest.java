@@ -112,6 +112,18 @@ class FoundCommandTest {
     }
 
     @Test
+    void aFoundingWithOtherSettingsIsDiscardedAndRepeated() {
+        run("found b" + TERMS + " --set limits.sessions=7000").exits(0);
+        run("found b" + TERMS).exits(8);
+
+        for (String party : List.of("b", "ops")) {
+            assertThat(run("discard founding " + party).exits(0).err()).contains(".discarded-");
+            run("found " + party + TERMS).exits(0);
+            assertThat(home.resolve(party + "/cluster.toml")).hasSameTextualContentAs(home.resolve("a/cluster.toml"));
+        }
+    }
+
+    @Test
     void mistakesAreExplained() throws IOException {
         assertThat(run("prepare b").exits(2).err()).contains("--self");
         assertThat(run("prepare b --client").exits(2).err()).contains("directory of a node");

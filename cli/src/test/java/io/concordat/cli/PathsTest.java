@@ -34,6 +34,7 @@ class PathsTest {
                 "init PATH",
                 "node PATH",
                 "recover PATH",
+                "discard history PATH",
                 "join token PATH",
                 "restore HOME/b PATH",
                 "client add --out PATH",

@@ -24,7 +24,7 @@ final class Seal {
     private static final String TITLE = "concordat-seal 1\n";
     private static final int BLOCK = 1 << 16;
     private static final List<String> SEALED = List.of("IDENTITY", "log", "slots", "snapshots");
-    /** An operator deletes these to give up a differing state, or the checkpoints of another log. */
+    /** {@code concordat discard} deletes these to give up a differing state, or the checkpoints of another log. */
     private static final String KEPT_ASIDE = "snapshots/[^/]+/(aside-manifest-[^/]+|other-log)";
 
     private static final String SAVED_MANIFEST = "snapshots/[^/]+/saved-manifest-[^/]+";

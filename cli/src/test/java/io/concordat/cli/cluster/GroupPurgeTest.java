@@ -105,7 +105,8 @@ class GroupPurgeTest {
         assertThat(stateMayHaveTheSecret()).isTrue();
 
         node.close();
-        Files.delete(home.resolve("node-1/data/snapshots/1/other-log"));
+        Ran.json("discard", "other-log", home.resolve("node-1").toString(), "--yes")
+                .exits(0);
         start();
         assertThat(operator("snapshot save --purge").err()).doesNotContain("WARNING");
         eventually("the value is erased", () -> !stateMayHaveTheSecret());

@@ -28,7 +28,6 @@ import io.concordat.node.PortAllocator;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +40,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -286,11 +284,14 @@ class FaultyMachinesTest {
         // The same cluster shows the cures: a kept state is deleted, and one member is recovered.
         release.countDown();
         nodes.get(1).close();
-        try (Stream<Path> files = Files.walk(directory.resolve("node-2"))) {
-            Files.delete(files.filter(file -> file.getFileName().toString().startsWith("aside-manifest-"))
-                    .findAny()
-                    .orElseThrow());
-        }
+        assertThat(Ran.json(
+                                "discard",
+                                "differing-state",
+                                directory.resolve("node-2").toString(),
+                                "--yes")
+                        .exits(0)
+                        .out())
+                .contains("aside-manifest-");
         nodes.set(1, started(2));
         await(() ->
                 nodes.get(1).conditions().stream().noneMatch(one -> one.group().equals("own")));

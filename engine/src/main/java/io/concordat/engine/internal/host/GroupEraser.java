@@ -5,6 +5,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineFailure;
@@ -12,6 +13,7 @@ import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.log.StoredGroups;
 import io.concordat.engine.internal.snapshot.StoreCheckpoints;
+import io.concordat.engine.internal.snapshot.StoreTraces;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
@@ -25,7 +27,8 @@ import org.slf4j.Logger;
 /**
  * Deletes what a removed group has stored: its durable store, then its log, then its snapshots and its watermark. The
  * log goes after the store because it names the group's type. No step is recorded: each start erases whatever it finds
- * of a removed group, so a failure or a crash only delays the rest.
+ * of a removed group, so a failure or a crash only delays the rest. A store that {@linkplain StoreTraces another log}
+ * has used stays, with all files of its group.
  */
 final class GroupEraser {
     private static final Logger LOG = Logs.of(GroupEraser.class);
@@ -86,20 +89,27 @@ final class GroupEraser {
     private boolean emptiesStore(int id, Configuration last) {
         GroupDefinition group = last.group(id).orElse(null);
         Supplier<StateMachine> machines = group == null ? null : epochs.machinesOfRemoved(group, last);
-        if (group == null || machines == null) {
-            return true;
-        }
         try {
+            SnapshotFolder folder = host.disk().snapshots(id);
+            if (StoreTraces.keepsOtherLog(folder)) {
+                throw new IOException(StoreTraces.NOT_ERASED);
+            }
+            if (group == null || machines == null) {
+                return true;
+            }
             DurableStore store = new MachineSource(machines, new MachineCalls(group.name()), false).store();
             if (store != null) {
-                new StoreCheckpoints(host.cluster(), id, host.self(), epochs::hasRemoved).discard(store);
+                StoreCheckpoints checkpoints = new StoreCheckpoints(
+                        host.cluster(), id, host.self(), StoreTraces.abandoned(host.disk(), epochs::hasRemoved));
+                checkpoints.noteIn(new StoreTraces(folder, id, Long.MAX_VALUE));
+                checkpoints.discard(store);
             }
             return true;
         } catch (IOException | MachineFailure e) {
             LOG.warn(
                     "The durable store of the removed group {} cannot be emptied: {}. The group keeps its files on"
                             + " this node, and the next start tries again.",
-                    group.name(),
+                    group == null ? Integer.toUnsignedString(id) : group.name(),
                     e.getMessage());
             return false;
         }

@@ -8,6 +8,7 @@ import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.replica.Replica;
 import io.concordat.engine.internal.snapshot.StoreCheckpoints;
+import io.concordat.engine.internal.snapshot.StoreTraces;
 import io.concordat.engine.internal.store.StoreState;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -51,7 +52,11 @@ final class TrialStores {
 
     /** The owner of a store while a new group is tried on it. */
     StoreCheckpoints trialCheckpoints() {
-        return new StoreCheckpoints(setup.cluster(), StoreCheckpoints.TRIAL, setup.self(), present::hasRemoved);
+        return new StoreCheckpoints(
+                setup.cluster(),
+                StoreCheckpoints.TRIAL,
+                setup.self(),
+                StoreTraces.abandoned(setup.disk(), present::hasRemoved));
     }
 
     /**

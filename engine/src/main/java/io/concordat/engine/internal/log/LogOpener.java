@@ -151,8 +151,8 @@ final class LogOpener {
             throw new StorageException(
                     ErrorCode.STORAGE_FAILED,
                     "group " + Integer.toUnsignedString(group) + " is already in use here, but IDENTITY says that this"
-                            + " node never ran: an old copy has replaced it. Nothing was changed. Delete IDENTITY, and"
-                            + " the node starts with its log");
+                            + " node never ran: an old copy has replaced it. Nothing was changed. Run `concordat"
+                            + " discard identity DIR`, and the node starts with its log");
         }
         // A log of data format 1 has got its first entry already, with the keys of clients.
         Membership stored = LogContents.genesis(setup.disk(), group, setup.limits());

@@ -13,6 +13,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.disk.InMemoryFolder;
@@ -30,6 +31,7 @@ import io.concordat.error.ErrorCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
@@ -190,7 +192,7 @@ class DurableMachineTest {
         Manifest newest = shared;
         for (int command = 2; command < 5; command++) {
             restart(newest);
-            assertThat(warnings).singleElement().asString().contains("delete data/snapshots/3/other-log");
+            assertThat(warnings).singleElement().asString().contains("concordat discard other-log");
             run(client.commands(command, "x"));
             newest = snapshot();
             snapshots.prune(1, Set.of());
@@ -202,6 +204,78 @@ class DurableMachineTest {
         snapshots.sweep();
         assertThat(warnings).isEmpty();
         assertThat(store.saved.values()).map(Bytes::toUtf8).containsExactly("", "axxx");
+    }
+
+    @Test
+    void aStoreThatReturnsInAnEarlierStateOfThisLogCausesNoWarning() throws IOException {
+        run(client.commands(1, "a"));
+        snapshot();
+        Map<String, Bytes> copy = Map.copyOf(store.saved);
+        for (int command = 2; command < 5; command++) {
+            run(client.commands(command, "b"));
+            restart(snapshot());
+            snapshots.prune(1, Set.of());
+        }
+
+        returns(copy);
+
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void aVolumeThatWasAwayCausesNoWarningHoweverLateItReturns() throws IOException {
+        run(client.commands(1, "a"));
+        snapshot();
+        Map<String, Bytes> volume = Map.copyOf(store.saved);
+        returns(Map.of());
+        last = LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS);
+        group.apply(last);
+        run(client.open(LIFE));
+        for (int command = 1; command < 150; command++) {
+            run(client.commands(command, "b"));
+            snapshot();
+            snapshots.prune(1, Set.of());
+        }
+
+        returns(volume);
+
+        assertThat(warnings).isEmpty();
+    }
+
+    private void returns(Map<String, Bytes> checkpoints) throws IOException {
+        store.saved.clear();
+        store.saved.putAll(checkpoints);
+        store.value = Bytes.EMPTY;
+        startEmpty(1);
+    }
+
+    @Test
+    void theRemovalOfAGroupKeepsTheCheckpointsOfAnotherLogThatNoRunHasNoticedYet() throws IOException {
+        snapshot();
+        InMemoryFolder copy = folder.copy();
+        run(client.commands(1, "a"));
+        snapshot();
+
+        assertThatThrownBy(() -> erase(copy)).hasMessageContaining("another data directory has used it");
+        assertThat(store.saved.values()).map(Bytes::toUtf8).contains("a");
+        assertThat(StoreTraces.keepsOtherLog(copy)).isTrue();
+
+        erase(folder);
+        assertThat(store.saved).isEmpty();
+    }
+
+    private void erase(InMemoryFolder ofGroup) throws IOException {
+        StoreCheckpoints checkpoints = new StoreCheckpoints(TestGroup.CONTEXT.cluster(), 3, 1);
+        checkpoints.noteIn(new StoreTraces(ofGroup, 3, Long.MAX_VALUE));
+        checkpoints.discard(store);
+    }
+
+    @Test
+    void aNoteOfALaterFormatIsRefused() throws IOException {
+        Bytes text = Bytes.utf8("concordat/store-traces/2\nrun 7\n");
+        folder.write("store-traces", Bytes.concat(text, Hash.of(text).bytes()));
+
+        assertThatThrownBy(() -> startEmpty(1)).hasMessageContaining("written by a newer version");
     }
 
     @Test
