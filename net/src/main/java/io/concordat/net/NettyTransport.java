@@ -326,6 +326,11 @@ public final class NettyTransport implements Transport {
                 : Bytes.EMPTY;
     }
 
+    public boolean isConnected(int node) {
+        PeerLink link = link(node);
+        return link != null && link.isConnected();
+    }
+
     /** How many voters of the newest epoch this node is connected to, with itself. */
     public int connectedVoters() {
         return mesh().map(Mesh::connectedVoters).orElse(0);

@@ -55,6 +55,13 @@ public final class Forming implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Forming.class);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration LISTENING_PAUSE = Duration.ofMillis(500);
+
+    /** How long a founder listens for {@link Reminders} before it forms a cluster. */
+    private static final Duration LISTENING_ALONE = Duration.ofSeconds(5);
+
+    /** Shorter, because the other founders have listened too, and all of them would have to be empty by mistake. */
+    private static final Duration LISTENING_TOGETHER = Duration.ofSeconds(2);
 
     private final FormingPlan plan;
     private final ChosenSettings chosen;
@@ -124,6 +131,10 @@ public final class Forming implements AutoCloseable {
     }
 
     private synchronized Bytes answer(Bytes question) throws MalformedException {
+        if (Reminder.isIn(question)) {
+            rules.remind(Reminder.decode(question));
+            return Bytes.EMPTY;
+        }
         return rules.answer(Question.decode(question)).encode();
     }
 
@@ -134,6 +145,8 @@ public final class Forming implements AutoCloseable {
     /** Blocks until the directory is stored, or {@link #progress} is stopped: then it returns false. */
     public boolean run() throws IOException {
         Duration pause = FIRST_PAUSE;
+        long listensUntil =
+                System.nanoTime() + (plan.founders().size() == 1 ? LISTENING_ALONE : LISTENING_TOGETHER).toNanos();
         while (!progress.isStopped()) {
             FormingRules.Decision decision = round();
             // In this order: a join removes its mark after it has stored the directory.
@@ -144,6 +157,12 @@ public final class Forming implements AutoCloseable {
             } else if (joins) {
                 progress.waitsFor("`concordat join` has begun in its directory. If it was interrupted, repeat it");
                 progress.pause(LONGEST_PAUSE);
+            } else if (decision instanceof FormingRules.Form && listensUntil - System.nanoTime() > 0) {
+                synchronized (this) {
+                    rules.dropDecision();
+                }
+                progress.waitsFor("it listens for members of an earlier cluster");
+                progress.pause(LISTENING_PAUSE);
             } else if (decision instanceof FormingRules.Form form) {
                 form(form.founders());
                 return true;
@@ -194,10 +213,11 @@ public final class Forming implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<FormingAnswer> ask(Question question) {
+    private synchronized CompletableFuture<FormingAnswer> ask(Question question) {
         Peer peer = plan.founders().stream()
                 .filter(founder -> founder.name().equals(question.to()))
                 .findFirst()
+                .or(() -> rules.witness(question.to()))
                 .orElseThrow();
         return PeerLookup.ask(transport, peer, question)
                 .thenApply(answer -> answer instanceof FormingAnswer.None none

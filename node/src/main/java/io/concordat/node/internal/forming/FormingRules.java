@@ -2,14 +2,19 @@ package io.concordat.node.internal.forming;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.remote.internal.forming.FormingAnswer;
+import io.concordat.remote.internal.forming.Peer;
 import io.concordat.remote.internal.forming.Question;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +31,15 @@ import org.jspecify.annotations.Nullable;
  *       that was lost before that moment.
  *   <li>A node names a cluster only after it has stored it, and is never empty again under that key.
  * </ol>
+ *
+ * <p>Members that joined later are in no list. One that has sent a {@link Reminder} is asked too, and nothing is formed
+ * until it answers that it is empty itself.
  */
 final class FormingRules {
+    static final String WAITS_FOR = "it waits for cluster ";
+
+    private static final int MOST_WITNESSES = 16;
+
     private final List<String> founders;
     private final String self;
     private final FormingAnswer.Empty own;
@@ -35,6 +47,9 @@ final class FormingRules {
 
     /** All founders in their order, if they were empty in the previous round. */
     private @Nullable List<FormingAnswer.Empty> emptyBefore;
+
+    /** The senders of reminders that are no founders, by name. */
+    private final SortedMap<String, Peer> witnesses = new TreeMap<>();
 
     private boolean outdated;
     private boolean decided;
@@ -63,9 +78,30 @@ final class FormingRules {
     List<Question> beginRound() {
         outdated = false;
         decided = false;
-        return others().stream()
+        return Stream.concat(others().stream(), witnesses.keySet().stream())
                 .map(name -> new Question(self, name, emptyBefore != null))
                 .toList();
+    }
+
+    /** The decision of the last round is not stored, so this node counts as empty again. */
+    void dropDecision() {
+        decided = false;
+    }
+
+    void remind(Reminder reminder) {
+        String name = reminder.from().name();
+        if (reminder.to().equals(self)
+                && !name.equals(self)
+                && !founders.contains(name)
+                && (cluster == null || cluster.equals(reminder.cluster()))
+                && (witnesses.size() < MOST_WITNESSES || witnesses.containsKey(name))) {
+            outdated |= witnesses.put(name, reminder.from()) == null;
+        }
+    }
+
+    /** Empty for a founder. */
+    Optional<Peer> witness(String name) {
+        return Optional.ofNullable(witnesses.get(name));
     }
 
     FormingAnswer answer(Question question) {
@@ -76,7 +112,7 @@ final class FormingRules {
             return new FormingAnswer.None("it is about to start", false);
         }
         if (cluster != null) {
-            return new FormingAnswer.None("it waits for cluster " + cluster.toHex(), false);
+            return new FormingAnswer.None(WAITS_FOR + cluster.toHex(), false);
         }
         outdated |= question.last();
         return own;
@@ -104,6 +140,17 @@ final class FormingRules {
                 formed.add(found);
             } else {
                 empty.add((FormingAnswer.Empty) answer);
+            }
+        }
+        for (String name : List.copyOf(witnesses.keySet())) {
+            FormingAnswer answer = Objects.requireNonNull(answers.get(name));
+            String obstacle = answer instanceof FormingAnswer.Empty ? null : obstacle(answer);
+            if (obstacle != null) {
+                reasons.add(name + ", which has had this node as a member: " + obstacle);
+            } else if (answer instanceof FormingAnswer.Formed found) {
+                formed.add(found);
+            } else {
+                witnesses.remove(name);
             }
         }
         if (!formed.isEmpty()) {

@@ -23,13 +23,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * What a running node does with the secret. It names its cluster to founders, joiners and clients that prove the
- * secret. If it has joined by itself, it becomes a voter when it has caught up, unless it is to stay a learner.
+ * secret. If it has joined by itself, it becomes a voter when it has caught up, unless it is to stay a learner. It
+ * sends {@link Reminders}, and stops as a {@link SecondCluster} if it gets one.
  */
 public final class SecretHolder implements AutoCloseable {
     static final String REVOKED = "the cluster has revoked this secret, or was not formed with it";
@@ -43,12 +46,15 @@ public final class SecretHolder implements AutoCloseable {
     private final Ed25519Key administrator;
     private final FormingProgress progress;
     private final OwnedThreads threads = new OwnedThreads();
+    private final Reminders reminders;
+    private final CompletableFuture<Reminder> superseded = new CompletableFuture<>();
     private volatile @Nullable Thread joining;
 
     private SecretHolder(NetworkEpochs epochs, ClusterSecret secret) {
         this.epochs = epochs;
         this.first = epochs.directory.epochs().first();
         this.administrator = secret.administrator(first.id());
+        this.reminders = new Reminders(epochs, secret);
         this.progress = new FormingProgress("node " + epochs.self().node() + " is still a learner");
     }
 
@@ -77,6 +83,14 @@ public final class SecretHolder implements AutoCloseable {
     }
 
     private Bytes answer(Bytes question) throws MalformedException {
+        if (Reminder.isIn(question)) {
+            Reminder reminder = Reminder.decode(question);
+            if (answer() instanceof FormingAnswer.Formed
+                    && SecondCluster.isShownBy(reminder, epochs.directory, epochs.newest())) {
+                superseded.complete(reminder);
+            }
+            return Bytes.EMPTY;
+        }
         Question.decode(question);
         return answer().encode();
     }
@@ -90,6 +104,17 @@ public final class SecretHolder implements AutoCloseable {
         return cluster.clients().stream().anyMatch(client -> client.key().equals(administrator.publicKey()))
                 ? cluster
                 : new FormingAnswer.None(REVOKED, true);
+    }
+
+    /** {@code stop} gets the reason, on a thread of its own, if this node turns out to have formed a second cluster. */
+    public void watchForOtherClusters(Consumer<String> stop) {
+        reminders.start();
+        CompletableFuture<?> unused = superseded.thenAccept(reminder -> threads.create("concordat-stopping", () -> {
+                    String reason = SecondCluster.reason(reminder, epochs.directory);
+                    SecondCluster.note(reason, epochs.directory);
+                    stop.accept(reason);
+                })
+                .start());
     }
 
     /** Continues a join in the background, also after a restart. */
@@ -140,6 +165,7 @@ public final class SecretHolder implements AutoCloseable {
     @Override
     public void close() {
         progress.stop();
+        reminders.close();
         threads.awaitEnd(Duration.ofSeconds(10));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.remote.internal.forming.FormingAnswer;
+import io.concordat.remote.internal.forming.Peer;
 import io.concordat.remote.internal.forming.Question;
 import java.util.HashSet;
 import java.util.List;
@@ -78,6 +79,34 @@ class FormingRulesTest {
         founders.settle(0, 1, 2);
         assertThat(founders.hasCluster(0)).isTrue();
         assertThat(founders.clusters()).hasSize(1).isEqualTo(first);
+    }
+
+    @Test
+    void aFounderThatWasRemindedFormsNothingUntilTheSenderIsEmptyItself() {
+        FormingAnswer.Empty empty = new FormingAnswer.Empty(
+                SimulatedFounders.bytes(1, 32), SimulatedFounders.bytes(2, 32), new TreeMap<>());
+        FormingAnswer.Formed earlier = SimulatedFounders.cluster(7, List.of(SimulatedFounders.bytes(3, 32)));
+        FormingRules rules = new FormingRules(List.of("a"), "a", empty, null);
+        rules.remind(new Reminder(earlier.first().id(), Peer.parse("c=h:1"), "another", true));
+        assertThat(rules.beginRound()).isEmpty();
+        rules.endRound(Map.of());
+
+        rules.beginRound();
+        rules.remind(new Reminder(earlier.first().id(), Peer.parse("b=h:1"), "a", false));
+        assertThat(rules.endRound(Map.of())).as("during the last round").isInstanceOf(FormingRules.Wait.class);
+        for (int round = 0; round < 3; round++) {
+            assertThat(round(rules, new FormingAnswer.None("connection refused", false)))
+                    .isInstanceOf(FormingRules.Wait.class);
+        }
+        assertThat(round(rules, earlier)).isEqualTo(new FormingRules.Adopt(earlier));
+
+        round(rules, empty);
+        assertThat(round(rules, empty)).isEqualTo(new FormingRules.Form(List.of(empty)));
+    }
+
+    private static FormingRules.Decision round(FormingRules rules, FormingAnswer ofB) {
+        rules.beginRound();
+        return rules.endRound(Map.of("b", ofB));
     }
 
     @Test

@@ -20,6 +20,9 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
+import io.concordat.net.ClusterSecret;
+import io.concordat.net.Ed25519Key;
+import io.concordat.net.GuestTransport;
 import io.concordat.net.SecretFile;
 import io.concordat.node.Invitations;
 import io.concordat.node.PortAllocator;
@@ -27,11 +30,14 @@ import io.concordat.node.Tally;
 import io.concordat.node.internal.restore.SuccessorCluster;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
+import io.concordat.remote.internal.forming.Peer;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +152,52 @@ class FormingTest {
                     .as("a linearizable read needs the voters")
                     .isNotInstanceOf(Outcome.Reply.class);
         }
+    }
+
+    @Test
+    void anEmptyLoneFounderStopsOrReturnsWhenItsOldMembersReachIt() throws Exception {
+        for (String name : List.of("a", "b", "c")) {
+            start(name, ofLoneFounder(name));
+            submit(name);
+        }
+        eventually("all vote", () -> voters("b").size() == 3 && voters("c").size() == 3);
+        String earlier = id("a");
+        close();
+        Files.move(home.resolve("a"), home.resolve("lost"));
+        List<String> failures = new CopyOnWriteArrayList<>();
+        start("a", ofLoneFounder("a").onFailure(failures::add));
+        assertThat(submit("a")).as("nobody has reached it").isEqualTo("1");
+
+        Reminder forged = new Reminder(Bytes.fromHex(earlier), Peer.parse(peer("b")), "a", true);
+        try (GuestTransport stranger = new GuestTransport(
+                ClusterSecret.read(secret("other", "fedcba9876543210fedcba9876543210")),
+                Ed25519Key.generate(new SecureRandom()),
+                null)) {
+            assertThatThrownBy(() -> stranger.ask(new InetSocketAddress("127.0.0.1", port), forged.encode())
+                            .join())
+                    .hasMessageContaining("the secrets differ");
+        }
+        assertThat(submit("a")).isEqualTo("2");
+
+        start("b", ofLoneFounder("b"));
+        start("c", ofLoneFounder("c"));
+        eventually("it stops", () -> !failures.isEmpty());
+        assertThat(failures).singleElement().asString().contains("form.cluster-id=" + earlier);
+        assertThat(members.get("a").conditions()).extracting(Condition::code).containsExactly(Condition.FAILED);
+        members.remove("a").close();
+        refused(ofLoneFounder("a"), "still has it as a member of the cluster " + earlier);
+        start("a", ofLoneFounder("a").set("form.cluster-id", id("a")));
+        assertThat(submit("a")).as("the operator has chosen this cluster").isEqualTo("3");
+
+        members.remove("a").close();
+        Files.move(home.resolve("a"), home.resolve("second"));
+        start("a", ofLoneFounder("a"));
+        assertThat(submit("a")).isEqualTo("4");
+        assertThat(id("a")).isEqualTo(earlier);
+    }
+
+    private NodeBuilder ofLoneFounder(String name) {
+        return member(name).peers(peer("a")).self(peer(name));
     }
 
     @Test
