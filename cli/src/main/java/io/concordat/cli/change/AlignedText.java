@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The file of {@code client apply} as people type it: {@code NAME RIGHTS [LINE-FILE]}, and comments after {@code #}. */
+/** The file of {@code client apply} as people type it: {@code NAME RIGHTS [LINE-FILE]}, comments after {@code #}. */
 final class AlignedText {
     static final String FORM = "NAME RIGHTS [LINE-FILE], with spaces or tabs between them, or a sheet with the"
             + " headings NAME and RIGHTS";

@@ -5,6 +5,7 @@ import io.concordat.api.View;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.CopyNotice;
+import io.concordat.change.internal.RestoreFloor;
 
 /**
  * The record in a group's state of the floor that its last {@link CopyNotice} has given.
@@ -19,6 +20,10 @@ public record CopyFloor(long floor, long index) {
     /** The log of a copy repeats indexes, so a fence that is derived from one counts from the floor. */
     public long fenceAt(long entry) {
         return floor + entry - index;
+    }
+
+    static CopyFloor above(long earlier, long wallMicros, long index) {
+        return new CopyFloor(RestoreFloor.after(earlier, wallMicros), index);
     }
 
     static CopyFloor read(View state) {
