@@ -32,12 +32,12 @@ final class ClientRightOptions {
 
     Configuration enrol(ConcordatAdmin admin, EnrolledClient client) {
         if (restricts()) {
-            return admin.addClient(client, single.in(ClientCommands.firstGroup(admin)));
+            return admin.addClient(client, single.in(admin));
         }
         return all ? admin.addUnrestrictedClient(client) : admin.addClient(client);
     }
 
     Configuration grant(ConcordatAdmin admin, String client) {
-        return all ? admin.liftRestriction(client) : admin.grant(client, single.in(ClientCommands.firstGroup(admin)));
+        return all ? admin.liftRestriction(client) : admin.grant(client, single.in(admin));
     }
 }

@@ -114,7 +114,7 @@ final class MemberAddCommand implements Callable<Integer> {
 
     private JoinTerms terms(ConcordatAdmin admin, boolean votes) {
         JoinTerms terms = votes ? JoinTerms.voter() : JoinTerms.learner();
-        return rights.given() ? terms.restrictedTo(rights.in(ClientCommands.firstGroup(admin))) : terms;
+        return rights.given() ? terms.restrictedTo(rights.in(admin)) : terms;
     }
 
     static void report(Output output, JoinToken token) {

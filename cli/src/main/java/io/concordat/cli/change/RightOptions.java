@@ -2,6 +2,7 @@ package io.concordat.cli.change;
 
 import io.concordat.change.Right;
 import io.concordat.cli.CommandFailed;
+import io.concordat.remote.ConcordatAdmin;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,9 +37,13 @@ final class RightOptions {
             description = "The group in which these rights apply, or '*' for every group (default main).")
     private @Nullable String group;
 
-    /** {@code usual}: the group if none is named. */
-    List<Right> in(String usual) {
-        String named = group == null ? usual : group;
+    /** It is called main, unless a program has named it. */
+    static String firstGroup(ConcordatAdmin admin) {
+        return admin.first().groups().get(0).name();
+    }
+
+    List<Right> in(ConcordatAdmin admin) {
+        String named = group == null ? firstGroup(admin) : group;
         try {
             return Stream.concat(
                             reads.stream().map(text -> Right.read(named, prefix(text))),
