@@ -35,11 +35,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Small requests with large answers, on thin links. In virtual time. */
+/** Small requests with large answers, on thin links and on long ones. In virtual time. */
 @Tag("slow")
 class LargeAnswersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long LINK = 100_000;
+    private static final long FAST_LINK = 1_000_000_000;
 
     private SimulatedCluster world;
     private List<ClientGroup> clients;
@@ -78,16 +79,74 @@ class LargeAnswersTest {
     void aRoundTripOfHalfTheTimeoutDoesNotPassForAThinLink() {
         start("raft", 1);
         clients = List.of(connect(0).within(Duration.ofSeconds(1)));
-        int machine = world.machines.client(0);
         CompletableFuture<?> unused = submit(clients.get(0), 0);
-        world.nodes.forEach(node -> world.network.link(node.number, machine).distance(250 * MILLI, 0));
-        world.nodes.forEach(node -> world.network.link(machine, node.number).distance(250 * MILLI, 0));
+        roundTrip(500);
         pass(10_000);
         keepAsking("command", 25, 20_000);
         pass(10_000);
         failures.clear();
 
         assertThat(partOfLinkDuring(10)).isGreaterThan(8);
+        assertThat(failures).isEmpty();
+    }
+
+    /** Before the burst, the client makes single calls, and perhaps its link was thin or dead for a while. */
+    @ParameterizedTest
+    @CsvSource({
+        "raft, command, 150, nothing", "pbft, command, 150, nothing", "raft, command, 400, nothing",
+        "raft, command, 150, thin", "raft, query, 150, thin", "raft, command, 150, stall"
+    })
+    void aDistantClientWithAShortTimeoutGetsAWholeBurst(String protocol, String kind, int tripMillis, String before) {
+        ClientGroup client = startWithShortTimeout(protocol);
+        roundTrip(tripMillis);
+        if (!before.equals("nothing")) {
+            if (before.equals("thin")) {
+                limitUplinks();
+            } else {
+                roundTrip(2_000);
+            }
+            List<CompletableFuture<Outcome>> late = ask(client, kind, 10);
+            pass(3_000);
+            assertThat(late).anyMatch(outcome -> !(outcome.getNow(null) instanceof Outcome.Reply));
+            limitUplinks(FAST_LINK);
+            roundTrip(tripMillis);
+        }
+        for (int call = 0; call < 8; call++) {
+            ask(client, kind, 1);
+            pass(600);
+        }
+
+        List<CompletableFuture<Outcome>> burst = ask(client, kind, 200);
+        pass(1_000);
+
+        assertThat(burst).allMatch(outcome -> outcome.getNow(null) instanceof Outcome.Reply);
+    }
+
+    /** With {@code thinBefore}, the client has been limited, and its callers have never stopped since. */
+    @ParameterizedTest
+    @CsvSource({
+        "raft, command, 150, false",
+        "pbft, command, 150, false",
+        "raft, command, 300, false",
+        "raft, command, 150, true",
+        "raft, query, 300, true"
+    })
+    void aRouteThatGrowsLongerCostsOnlyItsRoundTrips(String protocol, String kind, int tripMillis, boolean thinBefore) {
+        startWithShortTimeout(protocol);
+        roundTrip(20);
+        limitUplinks(thinBefore ? LINK : FAST_LINK);
+        keepAsking(kind, 30, 10_000);
+        pass(thinBefore ? 6_000 : 500);
+        limitUplinks(FAST_LINK);
+        pass(2_000);
+
+        roundTrip(tripMillis);
+        pass(2_000);
+        failures.clear();
+
+        // With two bundles in flight, a call can wait half a trip before it leaves.
+        double ofEachRoundTrip = 30 * 10_000 * 1_000.0 / tripMillis / LINK;
+        assertThat(partOfLinkDuring(3)).isGreaterThan(0.6 * ofEachRoundTrip);
         assertThat(failures).isEmpty();
     }
 
@@ -167,7 +226,36 @@ class LargeAnswersTest {
     }
 
     private void limitUplinks() {
-        world.nodes.forEach(node -> world.network.limitUplink(node.number, LINK));
+        limitUplinks(LINK);
+    }
+
+    private void limitUplinks(long bytesPerSecond) {
+        world.nodes.forEach(node -> world.network.limitUplink(node.number, bytesPerSecond));
+    }
+
+    /** Of the first client. */
+    private void roundTrip(int millis) {
+        int machine = world.machines.client(0);
+        for (SimulatedNode node : world.nodes) {
+            world.network.link(node.number, machine).distance(millis * MILLI / 2, 0);
+            world.network.link(machine, node.number).distance(millis * MILLI / 2, 0);
+        }
+    }
+
+    private ClientGroup startWithShortTimeout(String protocol) {
+        start(protocol, 1);
+        clients = List.of(clients.get(0).within(Duration.ofMillis(500)));
+        return clients.get(0);
+    }
+
+    private List<CompletableFuture<Outcome>> ask(ClientGroup client, String kind, int calls) {
+        return IntStream.range(0, calls)
+                .mapToObj(call -> call(client, kind, 20_000))
+                .toList();
+    }
+
+    private CompletableFuture<Outcome> call(ClientGroup client, String kind, int answerBytes) {
+        return kind.equals("query") ? client.query(size(answerBytes)) : submit(client, answerBytes);
     }
 
     private double partOfLinkDuring(int seconds) {
@@ -179,7 +267,7 @@ class LargeAnswersTest {
     private void keepAsking(String kind, int outstanding, int answerBytes) {
         for (ClientGroup client : clients) {
             for (int i = 0; i < outstanding; i++) {
-                repeat(() -> kind.equals("query") ? client.query(size(answerBytes)) : submit(client, answerBytes));
+                repeat(() -> call(client, kind, answerBytes));
             }
         }
     }

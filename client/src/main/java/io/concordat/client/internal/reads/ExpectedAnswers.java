@@ -53,13 +53,13 @@ final class ExpectedAnswers {
             return false;
         }
         overflowed.clear();
-        assumeLarge();
+        assume(context.setup.limits().connectionOutboundBytes() / 2);
         return true;
     }
 
-    /** Answers were lost or late without showing their size. Reads start again with one or two at a time. */
-    void assumeLarge() {
-        restart(new Sample(context.setup.limits().connectionOutboundBytes() / 2, 1));
+    /** Answers were lost or late without showing their size. With the size of the window, reads go one at a time. */
+    void assume(long bytes) {
+        restart(new Sample(bytes, 1));
     }
 
     /** A read has had to wait. A burst that follows soon is probably of the same kind. */
@@ -67,13 +67,11 @@ final class ExpectedAnswers {
         keepUntil = context.now() + context.setup.timeouts().attempt();
     }
 
-    /** No read is under way. Returns whether the size was forgotten. */
-    boolean idle() {
-        boolean forgets = context.now() >= keepUntil;
-        if (forgets) {
+    /** No read is under way. */
+    void idle() {
+        if (context.now() >= keepUntil) {
             restart(Sample.NONE);
         }
-        return forgets;
     }
 
     private void restart(Sample known) {

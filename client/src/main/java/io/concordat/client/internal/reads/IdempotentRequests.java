@@ -4,10 +4,10 @@ import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.RemovedGroup;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.Futures;
-import io.concordat.client.internal.link.AnswerRate;
 import io.concordat.client.internal.link.Backoff;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.GroupConnection;
+import io.concordat.client.internal.link.LateAnswers;
 import io.concordat.client.internal.link.Messages.Answer;
 import io.concordat.client.internal.link.NodeConnection;
 import io.concordat.client.internal.link.NodeConnections;
@@ -51,12 +51,7 @@ public final class IdempotentRequests {
     /** How long the last read has taken since it was sent. */
     private long answerNanos;
 
-    private final AnswerRate rate;
-    /**
-     * Whether {@link #rate} limits the present run of reads. A timeout must have shown that the link is to blame:
-     * queries that are slow themselves run side by side, and would lose their pace.
-     */
-    private boolean paced;
+    private final LateAnswers late;
 
     final ExpectedAnswers expected;
     /** By {@link Call#node}, so that a silent node holds up no other. May be too full until the next {@link #pump}. */
@@ -142,7 +137,7 @@ public final class IdempotentRequests {
         this.connections = connections;
         this.backoff = new Backoff(context.setup.timeouts().firstBackoff(), context.random);
         this.expected = new ExpectedAnswers(context);
-        this.rate = AnswerRate.ofReads(context);
+        this.late = new LateAnswers(context);
         this.wakeUp = new WakeUp(context.loop, context.clock, this::tick);
     }
 
@@ -172,8 +167,8 @@ public final class IdempotentRequests {
         } else if (limited && isFull()) {
             fail(call, ErrorCode.BUSY, unanswered() + " requests are unanswered; see limits.pending-reads");
         } else {
-            if (isRead(call) && !hasReads() && expected.idle()) {
-                paced = false;
+            if (isRead(call) && !hasReads()) {
+                expected.idle();
             }
             calls.put(id, call);
             Futures.whenDone(result, () -> {
@@ -319,7 +314,7 @@ public final class IdempotentRequests {
     private long connectionBytes(int node) {
         boolean slow = answerNanos > RollCall.SILENCE_NANOS;
         long most = context.setup.limits().connectionOutboundBytes() / (slow ? 4 : 1);
-        return paced && node == 0 ? Math.min(most, (long) (2 * rate.mostBytes())) : most;
+        return node == 0 ? Math.min(most, (long) (2 * late.mostBytes())) : most;
     }
 
     /** How much longer than usual an answer may take, behind those that are expected before it. */
@@ -361,9 +356,9 @@ public final class IdempotentRequests {
 
     private void send(Call call) {
         long now = context.now();
-        if (isPaceable(call) && now < rate.turnAt()) {
+        if (isPaceable(call) && now < late.turnAt()) {
             call.heldBack = true;
-            wakeUp.by(rate.turnAt());
+            wakeUp.by(late.turnAt());
             return;
         }
         if (isRead(call) && !window(call.node).admits(call.neededPlace())) {
@@ -445,7 +440,7 @@ public final class IdempotentRequests {
             answerNanos = context.now() - call.sentAt;
             context.flow.succeeded();
             if (isPaceable(call) && answer instanceof Answer.QueryAnswer read) {
-                rate.arrived(1, read.bytes().length(), call.sentAt, call.timeout());
+                late.arrived(read.bytes().length(), call.sentAt, call.timeout());
             }
         }
         remove(call.id);
@@ -589,9 +584,7 @@ public final class IdempotentRequests {
     }
 
     private boolean isOverloadedFor(Call call) {
-        return !router.rollCall.isSilent()
-                || router.rollCall.findsBacklog()
-                || (paced && rate.explainsWaitSince(call.beganAt));
+        return !router.rollCall.isSilent() || router.rollCall.findsBacklog() || late.explainsWaitSince(call.beganAt);
     }
 
     /**
@@ -600,13 +593,13 @@ public final class IdempotentRequests {
      */
     private void missed(Call call) {
         if (isPaceable(call) && context.flow.inFlight() < TransferTime.LEAST_MEASURED_BYTES) {
+            late.missed(call.sentAt, call.timeout());
+            late.startAgain(call.timeout());
             if (expected.bytes() < TransferTime.LEAST_MEASURED_BYTES) {
-                expected.assumeLarge();
+                expected.assume((long) late.mostBytes());
             }
             expected.keep();
-            paced = true;
             answerNanos = context.now() - call.sentAt;
-            rate.missed(call.sentAt, call.timeout());
         }
     }
 

@@ -3,9 +3,9 @@ package io.concordat.client.internal.session;
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.change.internal.CommandLimits;
-import io.concordat.client.internal.link.AnswerRate;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.GroupConnection;
+import io.concordat.client.internal.link.LateAnswers;
 import io.concordat.client.internal.link.Messages;
 import io.concordat.client.internal.link.SentBundle;
 import io.concordat.config.Limits;
@@ -39,7 +39,9 @@ final class BundlesInFlight {
     /** The PBFT voters that have connected since the last bundle left. */
     private final List<GroupConnection> newVoters = new ArrayList<>();
 
-    private final AnswerRate replies;
+    private final LateAnswers replies;
+    /** The mean size of the last results. */
+    private long replyBytes;
 
     private long bytes;
     private long lastSent;
@@ -55,7 +57,7 @@ final class BundlesInFlight {
         this.context = context;
         this.window = window;
         this.pace = pace;
-        this.replies = AnswerRate.ofCommands(context);
+        this.replies = new LateAnswers(context);
     }
 
     boolean isEmpty() {
@@ -92,10 +94,10 @@ final class BundlesInFlight {
 
     /** A bundle takes half, so that its replies travel while the next one is executed. */
     private int roomForReplies() {
-        if (awaitsTurn() || (!awaited.isEmpty() && isHopeless(awaited.get(0)))) {
+        if (awaitsTurn() || isLinkFull()) {
             return 0;
         }
-        int most = replies.mostAnswers();
+        int most = (int) Math.max(1, replies.mostBytes() / Math.max(1, replyBytes));
         int free = most;
         for (SentBundle sent : awaited) {
             free -= sent.count();
@@ -103,10 +105,18 @@ final class BundlesInFlight {
         return Math.max(0, Math.min(free, most - most / 2));
     }
 
-    /** Whether the link has been busy with it for longer than its callers wait. Further replies would queue behind. */
-    private boolean isHopeless(SentBundle sent) {
-        return context.now() - sent.sentAt() > window.timeoutOf(sent.bundle().lastNumber())
-                && sent.connection().inTransit();
+    /** Whether the link has been busy with a bundle for longer than its callers wait. More would only queue. */
+    private boolean isLinkFull() {
+        if (awaited.isEmpty()) {
+            return false;
+        }
+        SentBundle oldest = awaited.get(0);
+        return context.now() - oldest.sentAt() > timeoutOf(oldest)
+                && oldest.connection().inTransit();
+    }
+
+    private long timeoutOf(SentBundle sent) {
+        return window.timeoutOf(sent.bundle().lastNumber());
     }
 
     /** Takes the next bundle, of up to {@code room} new commands, from the window. Null if none waits or fits. */
@@ -219,7 +229,9 @@ final class BundlesInFlight {
     void timeAnswer(GroupConnection from, long first, List<Outcome> results) {
         SentBundle timed = measure(from, first);
         if (timed != null && window.timeoutOf(first) > 0) {
-            replies.arrived(results.size(), sizeOf(results), timed.sentAt(), window.timeoutOf(first));
+            long size = sizeOf(results);
+            replyBytes = size / Math.max(1, results.size());
+            replies.arrived(size, timed.sentAt(), window.timeoutOf(first));
         }
         if (timed != null && !timed.begun()) {
             pace.answered(timed.sentAt(), window.timeoutOf(timed.first()), awaited);
@@ -331,6 +343,9 @@ final class BundlesInFlight {
     }
 
     void expire(long now) {
+        if (isLinkFull()) {
+            replies.startAgain(timeoutOf(awaited.get(0)));
+        }
         for (SentBundle sent : List.copyOf(awaited)) {
             if (sent.giveUpAt() <= now && !sent.begun() && sent.connection().inTransit()) {
                 awaited.set(awaited.indexOf(sent), sent.awaitedUntil(now + attemptNanos()));
