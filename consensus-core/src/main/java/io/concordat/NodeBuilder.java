@@ -7,7 +7,10 @@ import io.concordat.change.internal.MachineVersions;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.runtime.internal.Libraries;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.Providers;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileLockInterruptionException;
 import java.nio.file.Path;
 import java.security.CodeSource;
 import java.util.ArrayList;
@@ -21,13 +24,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Configures and starts a node. Not thread-safe. */
 public final class NodeBuilder {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeBuilder.class);
+    /** Causes can form a cycle. */
+    private static final int MOST_CAUSES = 100;
+
+    private static final Logger LOG = Logs.of(NodeBuilder.class);
     private static final Pattern MEMBER = Pattern.compile("[A-Za-z0-9._-]{1,64}=\\S{1,255}:\\d{1,5}");
 
     private final @Nullable Path home;
@@ -202,7 +208,9 @@ public final class NodeBuilder {
                     ? provider.startAlone(home, machines, settings, failed)
                     : provider.start(member, machines, settings, failed);
         } catch (StartRefused e) {
-            if (Thread.currentThread().isInterrupted()) {
+            // A call of a state machine or its store clears the flag.
+            if (Thread.currentThread().isInterrupted() || isCausedByInterrupt(e)) {
+                interrupted = true;
                 throw new StartRefused(ErrorCode.NOT_READY, "the start was interrupted; start the node again", e);
             }
             throw e;
@@ -211,6 +219,13 @@ public final class NodeBuilder {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    private static boolean isCausedByInterrupt(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MOST_CAUSES)
+                .anyMatch(cause ->
+                        cause instanceof ClosedByInterruptException || cause instanceof FileLockInterruptionException);
     }
 
     /** Returns the only provider; the exception names the artifact to add or remove. */

@@ -15,8 +15,11 @@ import io.concordat.crypto.internal.NativeProvider;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.runtime.internal.Uninterruptibly;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,6 +83,23 @@ class StartAndCloseTest {
             assertThat(directory.resolve(alone ? "alone" : "node-1").resolve("data/SEAL"))
                     .exists();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anInterruptThatClosesAFileOfTheMachineEndsTheStartAsAnInterrupt(boolean alone) {
+        Runnable read = () -> {
+            Thread.currentThread().interrupt();
+            try (FileChannel channel = FileChannel.open(directory.resolve("cluster.toml"))) {
+                channel.size();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        };
+
+        assertThatThrownBy(builder(alone).host("g", () -> new Hooks(read, () -> {}))::start)
+                .hasMessageContaining("the start was interrupted");
+        assertThat(Thread.interrupted()).isTrue();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.concordat.runtime.internal.PartialFile;
 import io.concordat.runtime.internal.PartialFile.Access;
 import io.concordat.runtime.internal.PartialFile.Content;
 import io.concordat.runtime.internal.PortableFiles;
+import io.concordat.runtime.internal.Uninterruptibly;
 import io.concordat.storage.internal.legacy.FormatOneText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,7 +52,7 @@ public final class DurableFiles {
 
     private static void replace(Path file, Content content, Access access) throws IOException {
         try (PartialFile next = PartialFile.of(file)) {
-            next.write(content, access);
+            Uninterruptibly.onFiles(() -> next.write(content, access));
             next.publish();
         }
         sync(parentOf(file));
@@ -137,7 +138,7 @@ public final class DurableFiles {
      * creation, renaming or removal of its files.
      */
     public static void sync(Path path) throws IOException {
-        PortableFiles.sync(path);
+        Uninterruptibly.onFiles(() -> PortableFiles.sync(path));
     }
 
     /** Syncs a directory with all it holds. This releases the locks that the process has on those files. */

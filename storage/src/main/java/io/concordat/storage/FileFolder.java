@@ -3,6 +3,7 @@ package io.concordat.storage;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.runtime.internal.PortableFiles;
+import io.concordat.runtime.internal.Uninterruptibly;
 import io.concordat.storage.internal.legacy.FormatOneText;
 import java.io.IOException;
 import java.io.SyncFailedException;
@@ -86,14 +87,13 @@ final class FileFolder implements SnapshotFolder {
 
     @Override
     public Bytes read(String name, int most) throws IOException {
-        try (FileChannel channel =
-                FileChannel.open(localized.getOrDefault(name, directory.resolve(name)), StandardOpenOption.READ)) {
-            long size = channel.size();
-            if (size > most) {
-                throw new IOException(name + " has " + size + " bytes, at most " + most + " are expected");
-            }
-            return Bytes.wrap(DurableFiles.read(channel, 0, most));
+        Path file = localized.getOrDefault(name, directory.resolve(name));
+        long size = Files.size(file);
+        if (size > most) {
+            throw new IOException(name + " has " + size + " bytes, at most " + most + " are expected");
         }
+        // Not through a channel: an interrupt would close it, and the file would pass for damaged.
+        return Bytes.wrap(Files.readAllBytes(file));
     }
 
     private interface Change {
@@ -138,7 +138,7 @@ final class FileFolder implements SnapshotFolder {
                             ? "free space is below half of disk.reserve"
                             : "free space is below disk.reserve plus a quarter, which snapshots leave free");
         }
-        change(() -> fill(name, content));
+        change(() -> Uninterruptibly.onFiles(() -> fill(name, content)));
     }
 
     @Override

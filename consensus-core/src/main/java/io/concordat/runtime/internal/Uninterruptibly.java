@@ -1,5 +1,7 @@
 package io.concordat.runtime.internal;
 
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -25,6 +27,27 @@ public final class Uninterruptibly {
                     interrupted = true;
                 }
             }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Work that opens its own channels, and may be repeated. */
+    @FunctionalInterface
+    public interface FileWork {
+        void run() throws IOException;
+    }
+
+    /** An interrupt closes a channel in use, and callers would take that failure for a damaged file or disk. */
+    public static void onFiles(FileWork work) throws IOException {
+        boolean interrupted = Thread.interrupted();
+        try {
+            work.run();
+        } catch (ClosedByInterruptException e) {
+            interrupted |= Thread.interrupted();
+            work.run();
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
