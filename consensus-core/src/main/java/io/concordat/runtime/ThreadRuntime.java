@@ -5,6 +5,7 @@ import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.runtime.internal.ElasticPool;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.OwnedThreads;
 import io.concordat.runtime.internal.PooledLoop;
 import io.concordat.runtime.internal.Uninterruptibly;
@@ -20,11 +21,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The runtime for production: one thread per loop, a small pool for signatures, the system's clock. Thread-safe. */
 public final class ThreadRuntime implements HostRuntime {
-    private static final Logger LOG = LoggerFactory.getLogger(ThreadRuntime.class);
+    private static final Logger LOG = Logs.of(ThreadRuntime.class);
 
     /** How long {@link #close} waits before it interrupts a task, such as a state machine that blocks. */
     private static final Duration LAST_TASKS = Duration.ofSeconds(5);

@@ -14,6 +14,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.etcd.internal.RunningEndpoint;
 import io.concordat.etcd.internal.calls.AppliedViews;
 import io.concordat.etcd.internal.state.EtcdStore;
+import io.concordat.runtime.internal.Logs;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * A store for etcd's clients inside a program, as a group of one. A member of a cluster needs none of this: it serves
@@ -114,7 +114,7 @@ public final class EtcdServer implements AutoCloseable {
         if (content == null || content.length == 0) {
             throw new StartRefused(ErrorCode.USAGE, shortfall + "; expected: " + quota.remedy(), null);
         }
-        LoggerFactory.getLogger(EtcdServer.class).warn("{}. Set {}.", shortfall, quota.remedy());
+        Logs.of(EtcdServer.class).warn("{}. Set {}.", shortfall, quota.remedy());
     }
 
     public int port() {

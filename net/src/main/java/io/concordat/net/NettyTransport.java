@@ -33,6 +33,7 @@ import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.concordat.runtime.internal.DescriptorBudget;
 import io.concordat.runtime.internal.DescriptorBudget.Port;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortBudget;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
@@ -64,14 +65,13 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The transport of one node: a port for nodes, a port for clients, and a link to every peer. Thread-safe; only
  * {@link #bind}, {@link #start} and {@link #close} wait, for sockets and threads of their own.
  */
 public final class NettyTransport implements Transport {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final Logger LOG = Logs.of(NettyTransport.class);
 
     /** How long a client may take to read a reply or to finish a frame; a correct client is faster. */
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(30);

@@ -18,6 +18,7 @@ import io.concordat.node.internal.forming.MemberStart;
 import io.concordat.node.internal.local.SingleMember;
 import io.concordat.node.internal.local.SingleMemberPorts;
 import io.concordat.node.internal.member.HostedNode;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedMap;
@@ -25,7 +26,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** Hosts a member of a cluster inside a program. */
 public final class MemberProvider implements NodeProvider {
@@ -63,10 +63,10 @@ public final class MemberProvider implements NodeProvider {
         try {
             ConfigKeys.checkAlone(settings);
             ReplaySettings.mistake(Settings.of(settings), machines.keySet()::contains)
-                    .ifPresent(LoggerFactory.getLogger(MemberProvider.class)::warn);
+                    .ifPresent(Logs.of(MemberProvider.class)::warn);
             for (String key : settings.keySet()) {
                 if (home == null && key.startsWith("log.")) {
-                    LoggerFactory.getLogger(MemberProvider.class)
+                    Logs.of(MemberProvider.class)
                             .warn("{} has no effect in memory. Use Concordat.node(directory) to keep the data.", key);
                 }
             }

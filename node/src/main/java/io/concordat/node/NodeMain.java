@@ -12,6 +12,8 @@ import io.concordat.files.NodeFile;
 import io.concordat.node.internal.forming.Forming;
 import io.concordat.node.internal.forming.MemberStart;
 import io.concordat.node.internal.member.HostedNode;
+import io.concordat.runtime.internal.ControlCharacters;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.NameCache;
 import io.concordat.runtime.internal.Owner;
 import java.io.IOException;
@@ -30,7 +32,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.slf4j.LoggerFactory;
 
 /** One node in the foreground of its own process. */
 public final class NodeMain {
@@ -76,11 +77,11 @@ public final class NodeMain {
             message = String.valueOf(e.getMessage());
         } catch (RuntimeException | Error e) {
             // Threads of a half-started node would keep the process alive.
-            LoggerFactory.getLogger(NodeMain.class).error("the node did not start", e);
+            Logs.of(NodeMain.class).error("the node did not start", e);
             code = ErrorCode.INTERNAL;
             message = e.toString();
         }
-        System.err.println(code + ": " + message);
+        System.err.println(code + ": " + ControlCharacters.escape(message));
         System.exit(code.exit());
     }
 
@@ -133,7 +134,7 @@ public final class NodeMain {
             Owner.inherit(pid);
         } catch (IOException e) {
             // The configuration may be read-only.
-            LoggerFactory.getLogger(NodeMain.class)
+            Logs.of(NodeMain.class)
                     .info("the pid file cannot be written ({}); data/LOCK contains the pid", FileErrors.describe(e));
         }
         LogRotation.start();
@@ -178,7 +179,7 @@ public final class NodeMain {
 
     /** After a storage failure it is unknown whether the last write is durable. So the process ends at once. */
     private static void die(String reason) {
-        System.err.println("FATAL: the node stops: " + reason);
+        System.err.println("FATAL: the node stops: " + ControlCharacters.escape(reason));
         System.err.flush();
         Runtime.getRuntime().halt(FAILED);
     }

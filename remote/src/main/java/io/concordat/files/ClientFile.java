@@ -2,11 +2,11 @@ package io.concordat.files;
 
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.LoggerFactory;
 
 /** One client's secret identity: {@code client.toml} or {@code admin.toml}. */
 public record ClientFile(Ed25519Key key, boolean admin) {
@@ -41,7 +41,7 @@ public record ClientFile(Ed25519Key key, boolean admin) {
     private static boolean isAdmin(String role, String origin) {
         boolean admin = role.equalsIgnoreCase("admin");
         if (!admin && !role.equalsIgnoreCase("client") && WARNED_ORIGINS.add(origin)) {
-            LoggerFactory.getLogger(ClientFile.class)
+            Logs.of(ClientFile.class)
                     .warn(
                             "The role in {} is neither \"client\" nor \"admin\", and counts as \"client\". Correct it.",
                             origin);

@@ -2,6 +2,7 @@ package io.concordat.files;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.files.PathTarget.Kind;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortableFiles;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A path that a user has named for a result. Links are followed. A file is replaced atomically, when the new content is
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * it changes the cluster. Every failure names the path and the cause. Not thread-safe.
  */
 public final class OutputFile implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(OutputFile.class);
+    private static final Logger LOG = Logs.of(OutputFile.class);
     private static final int BUFFER_BYTES = 1 << 20;
 
     /** More than a receipt takes. */

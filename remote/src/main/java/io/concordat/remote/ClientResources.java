@@ -32,6 +32,7 @@ import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.remote.internal.EpochProofs;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Transport.ClientDialer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -50,7 +51,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The threads, the epochs and the TLS identity of clients. Clients of one cluster with one key share them, but no
@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
 final class ClientResources {
     private static final Map<String, ClientResources> SHARED = new HashMap<>();
     private static final Duration SEARCH = Duration.ofSeconds(5);
-    private static final Logger LOG = LoggerFactory.getLogger(ClientResources.class);
+    private static final Logger LOG = Logs.of(ClientResources.class);
 
     private final ClusterFile cluster;
     private final ClientFile identity;

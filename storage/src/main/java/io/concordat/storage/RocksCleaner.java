@@ -1,5 +1,6 @@
 package io.concordat.storage;
 
+import io.concordat.runtime.internal.Logs;
 import io.concordat.storage.internal.FolderSize;
 import io.concordat.storage.internal.store.RocksVersions;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gives the space of deleted records back. RocksDB does that only as a side effect of later writes, so a node that has
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * share the disk with it. So a pass waits for a quiet moment, or else for a minute. Thread-safe.
  */
 final class RocksCleaner implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RocksCleaner.class);
+    private static final Logger LOG = Logs.of(RocksCleaner.class);
 
     /** The store is quiet if it has written less than {@link #QUIET_BYTES} in this time. */
     private static final Duration LOOK = Duration.ofMillis(250);

@@ -10,6 +10,7 @@ import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.HistoryKeeper;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.runtime.internal.SideBySide;
 import io.concordat.storage.FileFolder.FreeSpace;
@@ -30,11 +31,10 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A node's disk: the log in its {@link LogStore}, a small file of slots per group. Owns its directory. Thread-safe. */
 public final class RocksDisk implements Disk, HistoryKeeper {
-    private static final Logger LOG = LoggerFactory.getLogger(RocksDisk.class);
+    private static final Logger LOG = Logs.of(RocksDisk.class);
 
     private final DataDirectory directory;
     private final FileLog store;

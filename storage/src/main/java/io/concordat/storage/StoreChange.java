@@ -7,6 +7,7 @@ import io.concordat.engine.disk.KeyValueStore.Change;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.error.internal.Advice;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.internal.segments.SegmentDamage;
 import io.concordat.storage.internal.segments.SegmentStore;
@@ -22,7 +23,6 @@ import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves the log of a locked data directory to the other store. All records are copied, and then one rename decides
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>{@code IDENTITY} announces segments for as long as they count, so that older releases refuse the directory.
  */
 public final class StoreChange {
-    private static final Logger LOG = LoggerFactory.getLogger(StoreChange.class);
+    private static final Logger LOG = Logs.of(StoreChange.class);
     private static final int COPY_BYTES = 4 << 20;
 
     private final DataDirectory directory;

@@ -3,12 +3,12 @@ package io.concordat.cli.cluster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClusterClient;
 import io.concordat.node.NodeProcesses;
+import io.concordat.runtime.internal.Logs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects to the nodes while they start. The first connection of a JVM takes a third as long as the start of a node,
@@ -60,7 +60,7 @@ final class EarlyClient implements NodeProcesses.LaunchCustomizer, AutoCloseable
             return client;
         } catch (RuntimeException e) {
             // The command opens another client, and reports the cause.
-            LoggerFactory.getLogger(EarlyClient.class).debug("the early client did not open", e);
+            Logs.of(EarlyClient.class).debug("the early client did not open", e);
             return null;
         }
     }

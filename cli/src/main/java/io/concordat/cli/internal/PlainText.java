@@ -1,7 +1,7 @@
 package io.concordat.cli.internal;
 
+import io.concordat.runtime.internal.ControlCharacters;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,17 +12,7 @@ public final class PlainText {
 
     /** One line, with control characters escaped as in JSON. A line of JSON keeps its meaning. */
     public static String line(String text) {
-        StringBuilder out = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                default -> out.append(controls(c) ? "\\u" + HexFormat.of().toHexDigits(c) : String.valueOf(c));
-            }
-        }
-        return out.toString();
+        return ControlCharacters.escape(text);
     }
 
     /** As {@link #line}, but line feeds and tabs stay. */
@@ -60,10 +50,5 @@ public final class PlainText {
             }
         });
         return out.toString();
-    }
-
-    /** Unicode's line separators and its overrides of the writing direction count too. */
-    private static boolean controls(char c) {
-        return Character.isISOControl(c) || (c >= 0x2028 && c <= 0x202e) || (c >= 0x2066 && c <= 0x2069);
     }
 }

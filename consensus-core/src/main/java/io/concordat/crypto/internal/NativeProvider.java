@@ -1,5 +1,6 @@
 package io.concordat.crypto.internal;
 
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.NativeCache;
 import io.concordat.runtime.internal.OwnedThreads;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The Amazon Corretto Crypto Provider: the {@link BundledCorretto}, or without one the program's. It is not installed
@@ -23,7 +23,7 @@ public final class NativeProvider {
     /** The system property that turns the provider on or off, whatever the class loader is. */
     public static final String PROPERTY = "concordat.native-signatures";
 
-    private static final Logger LOG = LoggerFactory.getLogger(NativeProvider.class);
+    private static final Logger LOG = Logs.of(NativeProvider.class);
     private static final String CLASS = BundledCorretto.PACKAGE + "AmazonCorrettoCryptoProvider";
     private static final int WORTH_LOADING = 100;
     private static final AtomicInteger USES = new AtomicInteger();

@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Divides the file descriptors of a process among the connections that its ports accept. A node stops if its log cannot
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * again from time to time. Connections that are already open are not closed when fewer are left.
  */
 public final class DescriptorBudget {
-    private static final Logger LOG = LoggerFactory.getLogger(DescriptorBudget.class);
+    private static final Logger LOG = Logs.of(DescriptorBudget.class);
     private static final int PARTS = 32;
     /** The native port and the etcd port together. Neither gets it all, so neither can shut out the other. */
     private static final int PARTS_OF_ALL_CLIENTS = 20;

@@ -5,15 +5,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.Marker;
-import org.slf4j.event.Level;
-import org.slf4j.helpers.LegacyAbstractLogger;
-import org.slf4j.spi.CallerBoundaryAware;
-import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Loggers for code that also runs in the simulator. A simulated node reports each injected fault as a real one would,
- * which looks like a defect in the output of a passing test. So the simulator mutes its own thread.
+ * The source of all loggers. They escape control characters in messages and exceptions, so that no text of a user can
+ * forge a line, whatever the program's layout is.
+ *
+ * <p>A simulated node reports each injected fault as a real one would, which looks like a defect in the output of a
+ * passing test. So the simulator mutes its own thread.
  */
 public final class Logs {
     private static final ThreadLocal<@Nullable Consumer<String>> MUTED = new ThreadLocal<>();
@@ -21,13 +19,7 @@ public final class Logs {
     private Logs() {}
 
     public static Logger of(Class<?> owner) {
-        Logger target = LoggerFactory.getLogger(owner);
-        try {
-            return new MutingLogger(target);
-        } catch (NoClassDefFoundError e) {
-            // Many libraries still bring SLF4J 1.7, which lacks the superclass. Then the simulator is not muted.
-            return target;
-        }
+        return EscapingLogger.around(LoggerFactory.getLogger(owner));
     }
 
     /** Runs {@code work} and drops what it logs on this thread. Other threads log as before. */
@@ -54,63 +46,8 @@ public final class Logs {
         }
     }
 
-    private static boolean isAudible() {
+    static boolean isAudible() {
         return MUTED.get() == null;
-    }
-
-    @SuppressWarnings("serial") // A logger is deserialized by its name.
-    private static final class MutingLogger extends LegacyAbstractLogger {
-        private final transient Logger target;
-
-        MutingLogger(Logger target) {
-            this.target = target;
-            this.name = target.getName();
-        }
-
-        @Override
-        public boolean isTraceEnabled() {
-            return target.isTraceEnabled() && isAudible();
-        }
-
-        @Override
-        public boolean isDebugEnabled() {
-            return target.isDebugEnabled() && isAudible();
-        }
-
-        @Override
-        public boolean isInfoEnabled() {
-            return target.isInfoEnabled() && isAudible();
-        }
-
-        @Override
-        public boolean isWarnEnabled() {
-            return target.isWarnEnabled() && isAudible();
-        }
-
-        @Override
-        public boolean isErrorEnabled() {
-            return target.isErrorEnabled() && isAudible();
-        }
-
-        /** With this boundary, a log pattern shows the class and line of the caller, not those of this wrapper. */
-        @Override
-        protected String getFullyQualifiedCallerName() {
-            return LegacyAbstractLogger.class.getSuperclass().getName();
-        }
-
-        @Override
-        protected void handleNormalizedLoggingCall(
-                Level level,
-                @Nullable Marker marker,
-                String pattern,
-                Object @Nullable [] arguments,
-                @Nullable Throwable cause) {
-            LoggingEventBuilder event = target.makeLoggingEventBuilder(level);
-            if (event instanceof CallerBoundaryAware located) {
-                located.setCallerBoundary(getFullyQualifiedCallerName());
-            }
-            event.setCause(cause).log(pattern, arguments == null ? new Object[0] : arguments);
-        }
     }
 
     /** Shortens a text that a client or a peer has chosen, and removes line breaks and control characters. */

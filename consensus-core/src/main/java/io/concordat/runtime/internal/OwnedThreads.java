@@ -8,11 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates the daemon threads of one component, so that its {@code close} can wait for their end. Thread-safe. */
 public final class OwnedThreads {
-    private static final Logger LOG = LoggerFactory.getLogger(OwnedThreads.class);
+    private static final Logger LOG = Logs.of(OwnedThreads.class);
     private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(1);
 
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
@@ -20,7 +19,8 @@ public final class OwnedThreads {
 
     /** The thread inherits no thread-local values: those of one request must not live as long as a node. */
     public Thread create(String name, Runnable task) {
-        return adopt(new Thread(null, task, name, 0, false));
+        // Layouts print the name, which may hold that of an election.
+        return adopt(new Thread(null, task, ControlCharacters.escape(name), 0, false));
     }
 
     /** Names its threads {@code prefix-1}, {@code prefix-2} and so on. */

@@ -21,6 +21,7 @@ import io.concordat.etcd.internal.state.EtcdStore;
 import io.concordat.etcd.internal.tls.TlsFiles;
 import io.concordat.etcd.internal.watch.WatchHub;
 import io.concordat.net.internal.certificate.CertificateWatch;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortBudget;
 import io.concordat.services.ServiceCatalog.LimiterProvider;
 import io.concordat.services.ServiceLink;
@@ -38,11 +39,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The port, the threads and the link to the store of one node. */
 public final class RunningEndpoint implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RunningEndpoint.class);
+    private static final Logger LOG = Logs.of(RunningEndpoint.class);
     private static final int SCAN_THREADS = 2;
     private static final long SWEEP_MILLIS = 250;
 

@@ -9,6 +9,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.jepsen.internal.TestedMachine;
 import io.concordat.node.NodeMain;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.services.Services;
 import io.concordat.services.counter.CounterMessages;
 import io.concordat.services.counter.CounterMessages.CounterCommand;
@@ -26,14 +27,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A Byzantine node, for tests of all the others over real sockets and disks. Logs its Byzantine actions: the first,
  * second, fourth, eighth and so on of each kind. Thread-safe.
  */
 public final class ByzantineNode implements UnaryOperator<HostSetup> {
-    private static final Logger LOG = LoggerFactory.getLogger(ByzantineNode.class);
+    private static final Logger LOG = Logs.of(ByzantineNode.class);
     private static final String COUNTER = "counter";
     private static final int USUAL_FLOOD = 500;
 

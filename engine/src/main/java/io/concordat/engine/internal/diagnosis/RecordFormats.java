@@ -3,6 +3,7 @@ package io.concordat.engine.internal.diagnosis;
 import io.concordat.api.Codec;
 import io.concordat.api.StateMachine;
 import io.concordat.engine.internal.execution.MapFormat;
+import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -15,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * The formats of the records that the machines of one group use in a test. A test has only the present classes, so the
@@ -163,8 +163,7 @@ public final class RecordFormats {
         for (Loss loss : all) {
             if (file.predates(loss.version, loss.notation())) {
                 // This version has passed a weaker check, and may be deployed already.
-                LoggerFactory.getLogger(RecordFormats.class)
-                        .warn("{} Check that no such data is stored.", loss.message());
+                Logs.of(RecordFormats.class).warn("{} Check that no such data is stored.", loss.message());
                 file.addLine(loss.acceptance());
             } else {
                 messages.add(loss.message()

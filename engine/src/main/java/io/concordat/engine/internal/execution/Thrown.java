@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.runtime.internal.ControlCharacters;
 import java.io.IOError;
 import java.util.ServiceConfigurationError;
 
@@ -18,11 +19,11 @@ public final class Thrown {
                 || thrown instanceof IOError;
     }
 
-    /** Class and message, of bounded length. */
+    /** Class and message, in one line of bounded length. The message may quote a command. */
     public static String describe(Throwable thrown) {
         try {
             String text = thrown.toString();
-            return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT) + "...";
+            return ControlCharacters.escape(text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT) + "...");
         } catch (Throwable e) {
             return thrown.getClass().getName();
         }

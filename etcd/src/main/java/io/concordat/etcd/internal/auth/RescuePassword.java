@@ -4,13 +4,13 @@ import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** The way back for an administrator who cannot log in: whoever runs a node can give root a second password there. */
 public final class RescuePassword {
@@ -46,7 +46,7 @@ public final class RescuePassword {
                     SETTING + " names " + file + ", which must hold a password of 1 to " + Passwords.MAX_BYTES
                             + " bytes");
         }
-        LoggerFactory.getLogger(RescuePassword.class)
+        Logs.of(RescuePassword.class)
                 .warn(
                         "etcd's user root can log in at this node with the password in {}. Remove {} when root has a"
                                 + " new password.",

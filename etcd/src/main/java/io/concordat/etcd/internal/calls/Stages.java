@@ -6,6 +6,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Setback;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
+import io.concordat.runtime.internal.Logs;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -13,11 +14,10 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Ends of futures whose errors are {@link EtcdException}s. */
 final class Stages {
-    private static final Logger LOG = LoggerFactory.getLogger(Stages.class);
+    private static final Logger LOG = Logs.of(Stages.class);
 
     private Stages() {}
 

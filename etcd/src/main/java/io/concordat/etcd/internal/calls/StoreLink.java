@@ -21,6 +21,7 @@ import io.concordat.etcd.internal.wire.Store.Rules;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import io.concordat.etcd.internal.wire.Store.StoreReply;
 import io.concordat.etcd.internal.wire.StoredAccounts.Sender;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.services.ServiceLink;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes to the store through the group, and reads it from this node's views. Thread-safe; nothing blocks.
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * reads and new watchers wait for it, so no client of this node can tell.
  */
 public final class StoreLink {
-    private static final Logger LOG = LoggerFactory.getLogger(StoreLink.class);
+    private static final Logger LOG = Logs.of(StoreLink.class);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(7);
     private static final Duration SESSION_LIFE = Duration.ofSeconds(60);

@@ -2,17 +2,17 @@ package io.concordat.etcd.internal.exchange;
 
 import io.concordat.api.Outcome;
 import io.concordat.error.internal.Setback;
+import io.concordat.runtime.internal.Logs;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tells the operator when the cluster refuses this node's own requests for a lasting reason. The clients of the port
  * cannot correct that, and Envoy hides it by admitting the request. Thread-safe.
  */
 public final class RefusalLog {
-    private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
+    private static final Logger LOG = Logs.of(RefusalLog.class);
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String service;

@@ -1,5 +1,6 @@
 package io.concordat.etcd.internal.port;
 
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortBudget;
 import io.concordat.runtime.internal.PortBudget.Use;
 import io.netty.channel.Channel;
@@ -8,11 +9,10 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The handler next to the socket. It pays for the connection's buffers. Confined to its loop. */
 final class Connection extends ChannelDuplexHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    private static final Logger LOG = Logs.of(Connection.class);
     /** A client that does nothing for so long loses its memory to others who need it. */
     static final long STALLED_NANOS = 5_000_000_000L;
 

@@ -10,6 +10,7 @@ import io.concordat.etcd.internal.exchange.Receiver;
 import io.concordat.etcd.internal.exchange.Responder;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortBudget;
 import io.concordat.runtime.internal.PortBudget.Use;
 import io.netty.buffer.ByteBuf;
@@ -22,14 +23,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One call, whichever protocol carries it. It hands requests to the call as that asks for them, sends responses as the
  * client reads them, and pays for both. The methods of {@link Responder} are for any thread, all others for the loop.
  */
 abstract class Exchange implements Responder {
-    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+    private static final Logger LOG = Logs.of(Exchange.class);
     /** The objects of a call, one queued response, and a small slice. */
     private static final int CALL_BYTES = 4 << 10;
 

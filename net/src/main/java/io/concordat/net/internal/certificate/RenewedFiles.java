@@ -2,19 +2,19 @@ package io.concordat.net.internal.certificate;
 
 import io.concordat.error.internal.Causes;
 import io.concordat.net.internal.certificate.CredentialFiles.Contents;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What is made of the newest usable state of some files. A renewal replaces one file after the other; until they fit
  * together, the last good value stays. It compares contents, so it also notices a swapped link. Thread-safe.
  */
 public final class RenewedFiles<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(RenewedFiles.class);
+    private static final Logger LOG = Logs.of(RenewedFiles.class);
 
     private final String owner;
     private final CredentialFiles files;

@@ -1,15 +1,15 @@
 package io.concordat.net.internal.certificate;
 
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The authorities and the certificate of a member or a client, and what it requires of others. Thread-safe. */
 public final class TlsCertificates {
-    private static final Logger LOG = LoggerFactory.getLogger(TlsCertificates.class);
+    private static final Logger LOG = Logs.of(TlsCertificates.class);
 
     private final CredentialFiles files;
     private final Required required;

@@ -5,6 +5,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.net.internal.socket.IoLoops;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello.RejectReason;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.OwnClient;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientDialer;
@@ -18,7 +19,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A connection within one JVM, with the limits and the flow control of a socket. Requests reach the member on one of
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * and an interrupt cannot reach it. Answers go to the client on the thread that has them. Thread-safe.
  */
 public final class DirectConnection implements OwnClient {
-    private static final Logger LOG = LoggerFactory.getLogger(DirectConnection.class);
+    private static final Logger LOG = Logs.of(DirectConnection.class);
     /** Then the I/O thread gets round to its sockets. */
     private static final int REQUESTS_AT_ONCE = 64;
 

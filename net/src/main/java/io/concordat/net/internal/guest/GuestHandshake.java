@@ -5,16 +5,16 @@ import io.concordat.net.GuestService;
 import io.concordat.net.WireCounters;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello.RejectReason;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Frame;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.concurrent.Future;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** An accepted connection of a node that has no cluster yet, and so serves only guests. */
 public final class GuestHandshake extends ChannelInboundHandlerAdapter {
-    private static final Logger LOG = LoggerFactory.getLogger(GuestHandshake.class);
+    private static final Logger LOG = Logs.of(GuestHandshake.class);
 
     private final GuestService service;
     private final WireCounters counters;

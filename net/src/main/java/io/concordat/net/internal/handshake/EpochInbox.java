@@ -7,6 +7,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.crypto.Verifier;
 import io.concordat.net.internal.trust.Endpoint;
+import io.concordat.runtime.internal.Logs;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,14 +15,13 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Verifies certificates from senders whose key is not known yet. The work is bounded: one thread, a short queue, a
  * limit on the signatures of an update, and no second check of a valid signature. Thread-safe.
  */
 public final class EpochInbox {
-    private static final Logger LOG = LoggerFactory.getLogger(EpochInbox.class);
+    private static final Logger LOG = Logs.of(EpochInbox.class);
     private static final int MOST_WAITING = 8;
 
     private final Endpoint endpoint;

@@ -9,6 +9,7 @@ import io.concordat.net.internal.trust.Enrolment;
 import io.concordat.net.internal.trust.Hello;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.net.internal.trust.Hello.RejectReason;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Frame;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -19,11 +20,10 @@ import java.security.cert.CertificateException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The accepting side of a connection: checks the hello, then lets the port's role take over. */
 public final class ServerHandshake extends ChannelInboundHandlerAdapter {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerHandshake.class);
+    private static final Logger LOG = Logs.of(ServerHandshake.class);
 
     public static final RejectReason NOT_ENROLLED =
             new RejectReason(ErrorCode.WRONG_IDENTITY, "this key is not enrolled for this port");

@@ -1,6 +1,7 @@
 package io.concordat.net.internal.socket;
 
 import io.concordat.runtime.internal.Libraries;
+import io.concordat.runtime.internal.Logs;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -24,7 +25,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The sockets of a transport: epoll where the native library loads, else the JDK's selector.
@@ -39,7 +39,7 @@ record SocketKind(
         Class<? extends ServerChannel> server,
         Class<? extends Channel> client,
         Map<ChannelOption<Integer>, Integer> keepAlive) {
-    private static final Logger LOG = LoggerFactory.getLogger(SocketKind.class);
+    private static final Logger LOG = Logs.of(SocketKind.class);
     private static final NettyJars JARS = NettyJars.inspect(SocketKind.class.getClassLoader());
     private static final int IDLE_SECONDS = 5;
     private static final int PROBE_SECONDS = 2;

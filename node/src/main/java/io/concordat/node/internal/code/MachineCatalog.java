@@ -17,6 +17,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.services.ServiceCatalog;
 import java.util.ArrayList;
@@ -29,7 +30,6 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * The code that a node has: each version of its program's machines, and of the services on its class path. An epoch
@@ -65,8 +65,7 @@ public final class MachineCatalog {
                 }
             }
             machines.put(group, versions);
-            VersionOrder.ofHosted(group, List.copyOf(versions.keySet()))
-                    .forEach(LoggerFactory.getLogger(MachineCatalog.class)::warn);
+            VersionOrder.ofHosted(group, List.copyOf(versions.keySet())).forEach(Logs.of(MachineCatalog.class)::warn);
         });
         // On the caller's thread, whose class loader sees the providers of the program.
         this.services = withServices ? loadServices() : () -> new ServiceCatalog(List.of());

@@ -13,6 +13,7 @@ import io.concordat.files.EpochsFile;
 import io.concordat.files.FileErrors;
 import io.concordat.files.HostAddress;
 import io.concordat.files.NodeFile;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
@@ -22,14 +23,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What the directory of a node says about epochs, beside its logs. The node keeps the file {@code epochs} in its data
  * directory, and a copy beside {@code cluster.toml} where it can write there. Thread-safe.
  */
 public final class EpochFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(EpochFiles.class);
+    private static final Logger LOG = Logs.of(EpochFiles.class);
 
     private final Path home;
     private final ClusterFile file;

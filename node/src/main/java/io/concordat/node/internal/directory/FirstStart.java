@@ -9,6 +9,7 @@ import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.storage.Volume;
 import io.concordat.storage.internal.store.StoppedStores;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks an {@code IDENTITY} that says that its member has never run. Such a file may lie beneath the mount point of
@@ -55,7 +55,7 @@ record FirstStart(Path data, Bytes cluster, int node) {
             DurableStore store = machine.durableStore();
             return store == null ? List.of() : List.copyOf(store.checkpoints());
         } catch (IOException | IOError | RuntimeException e) {
-            LoggerFactory.getLogger(FirstStart.class)
+            Logs.of(FirstStart.class)
                     .warn(
                             "This first start has not checked that the store of {} is unused: {}",
                             machine.getClass().getName(),

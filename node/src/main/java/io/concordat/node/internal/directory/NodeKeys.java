@@ -8,6 +8,7 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
@@ -24,14 +25,13 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The private keys of a member: {@code node.key}, and those of a rotation as {@code node-HEX.key}. A new key is stored
  * twice, because the node's directory may be read-only or temporary, and its data may be lost. Thread-safe.
  */
 public final class NodeKeys {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeKeys.class);
+    private static final Logger LOG = Logs.of(NodeKeys.class);
     private static final String ROTATED = "node-" + "[0-9a-f]".repeat(16) + ".key";
 
     private final Map<Bytes, Ed25519Key> keys = new ConcurrentHashMap<>();

@@ -30,6 +30,7 @@ import io.concordat.remote.internal.forming.FormingAnswer;
 import io.concordat.remote.internal.forming.Peer;
 import io.concordat.remote.internal.forming.PeerLookup;
 import io.concordat.remote.internal.forming.Question;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -48,11 +49,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs {@link FormingRules} over the network, until an empty directory has become that of a member. */
 public final class Forming implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Forming.class);
+    private static final Logger LOG = Logs.of(Forming.class);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
     private static final Duration LISTENING_PAUSE = Duration.ofMillis(500);

@@ -2,18 +2,18 @@ package io.concordat.node.internal.forming;
 
 import io.concordat.client.ClientException;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.internal.Logs;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What the thread that forms or joins waits for. Other threads can read that, and stop it without an interrupt, which
  * would close the files that it writes.
  */
 final class FormingProgress {
-    private static final Logger LOG = LoggerFactory.getLogger(FormingProgress.class);
+    private static final Logger LOG = Logs.of(FormingProgress.class);
     private static final long NEWS_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(15);
 

@@ -11,6 +11,7 @@ import io.concordat.node.internal.directory.EpochFiles;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.remote.internal.forming.FormSettings;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +20,6 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The start of a member, whose directory may still have to be formed. Methods also throw {@link ConfigRefused}.
@@ -32,7 +32,7 @@ public record MemberStart(
         @Nullable FormingPlan plan,
         SortedMap<String, String> own,
         SortedMap<String, Supplier<StateMachine>> machines) {
-    private static final Logger LOG = LoggerFactory.getLogger(MemberStart.class);
+    private static final Logger LOG = Logs.of(MemberStart.class);
 
     /** With what the environment adds to {@code settings}. */
     public static MemberStart of(

@@ -8,11 +8,11 @@ import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.remote.internal.forming.FormSettings;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stops a founder that has formed a cluster although an earlier one still has it as a member. Only an operator can tell
@@ -72,7 +72,7 @@ public final class SecondCluster {
         try {
             DurableFiles.replace(directory.home().resolve(FILE), reason);
         } catch (IOException e) {
-            LoggerFactory.getLogger(SecondCluster.class)
+            Logs.of(SecondCluster.class)
                     .error("A restart will not remember why this node has stopped: {}", e.toString());
         }
     }

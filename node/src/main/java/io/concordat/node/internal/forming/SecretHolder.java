@@ -17,6 +17,7 @@ import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.internal.forming.FormSettings;
 import io.concordat.remote.internal.forming.FormingAnswer;
 import io.concordat.remote.internal.forming.Question;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.OwnedThreads;
 import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
@@ -27,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What a running node does with the secret. It names its cluster to founders, joiners and clients that prove the
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class SecretHolder implements AutoCloseable {
     static final String REVOKED = "the cluster has revoked this secret, or was not formed with it";
 
-    private static final Logger LOG = LoggerFactory.getLogger(SecretHolder.class);
+    private static final Logger LOG = Logs.of(SecretHolder.class);
     private static final Duration ATTEMPT = Duration.ofSeconds(15);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 

@@ -11,17 +11,17 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.OwnedThreads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Makes a learner a voter when it has caught up, if its token allowed that. It continues after a restart. */
 public final class SelfPromotion implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(SelfPromotion.class);
+    private static final Logger LOG = Logs.of(SelfPromotion.class);
     private static final Duration ATTEMPT = Duration.ofSeconds(30);
     private static final long PAUSE_MILLIS = 1_000;
 

@@ -1,6 +1,7 @@
 package io.concordat.node.internal.http;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortBudget;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -26,11 +27,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Answers the first request of a connection and closes it. Netty's decoder bounds the size of the request. */
 final class SingleRequest extends SimpleChannelInboundHandler<HttpObject> {
-    private static final Logger LOG = LoggerFactory.getLogger(SingleRequest.class);
+    private static final Logger LOG = Logs.of(SingleRequest.class);
     private static final int REQUEST_SECONDS = 5;
     private static final int ANSWER_SECONDS = 30;
     /** The status page shows texts of other members. Even as markup, they could run and load nothing. */

@@ -4,6 +4,7 @@ import io.concordat.node.Json;
 import io.concordat.node.internal.http.SingleRequest.Answer;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.meters.DiskSpace;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.OwnedThreads;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
@@ -22,11 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The page for browsers: its files, and the data that it fetches. No answer waits for a disk or a member. */
 final class StatusPage implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(StatusPage.class);
+    private static final Logger LOG = Logs.of(StatusPage.class);
 
     private final HostedNode node;
     private final Supplier<DiskSpace> measure;

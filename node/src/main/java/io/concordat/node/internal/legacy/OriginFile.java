@@ -11,6 +11,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code origin} of a member whose cluster began in data format 1. The hash chain of such a cluster starts
@@ -29,7 +29,7 @@ public final class OriginFile {
     /** Follows the engine's revision in the handshake, so that members with another first entry are refused. */
     public static final String REVISION_SUFFIX = " after data format 1 (each node needs the file origin)";
 
-    private static final Logger LOG = LoggerFactory.getLogger(OriginFile.class);
+    private static final Logger LOG = Logs.of(OriginFile.class);
     private static final String TITLE = "concordat-origin 1\n";
     private static final int MAX_BYTES = 1 << 20;
 

@@ -12,6 +12,7 @@ import io.concordat.engine.internal.diagnosis.RecordFormats;
 import io.concordat.engine.internal.diagnosis.WriteComparison;
 import io.concordat.engine.internal.diagnosis.WriteTranscript;
 import io.concordat.node.TestCluster;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.RepliesByRequest;
 import io.concordat.runtime.internal.SavedText;
 import java.io.IOException;
@@ -26,7 +27,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** What the state machines of one group of a {@link TestCluster} have done wrong. Thread-safe. */
 public final class GroupDiagnosis {
@@ -100,7 +100,7 @@ public final class GroupDiagnosis {
             }
             Files.write(file, lines);
         } else {
-            LoggerFactory.getLogger(GroupDiagnosis.class)
+            Logs.of(GroupDiagnosis.class)
                     .warn("{} is read-only and lacks some formats. Run this test where it can add them.", file);
         }
     }

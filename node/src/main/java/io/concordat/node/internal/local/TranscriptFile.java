@@ -8,6 +8,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
 import io.concordat.engine.internal.diagnosis.WriteTranscript;
 import io.concordat.engine.internal.execution.SkipsTime.Skipped;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.slf4j.LoggerFactory;
 
 /** Keeps the {@link WriteTranscript} of a tested node process in its directory. Only the same test reads it. */
 public final class TranscriptFile {
@@ -38,7 +38,7 @@ public final class TranscriptFile {
             Files.writeString(file, "\n" + line, CREATE, APPEND);
             return Files.size(file) < MOST_BYTES;
         } catch (IOException e) {
-            LoggerFactory.getLogger(TranscriptFile.class).warn("{} ends here: {}", file, e.toString());
+            Logs.of(TranscriptFile.class).warn("{} ends here: {}", file, e.toString());
             return false;
         }
     }

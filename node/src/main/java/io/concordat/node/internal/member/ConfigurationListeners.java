@@ -2,17 +2,17 @@ package io.concordat.node.internal.member;
 
 import io.concordat.change.Configuration;
 import io.concordat.engine.ChangeFeed;
+import io.concordat.runtime.internal.Logs;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Tells programs of new epochs. A listener may block: it delays only its own later calls. Thread-safe. */
 final class ConfigurationListeners {
-    private static final Logger LOG = LoggerFactory.getLogger(ConfigurationListeners.class);
+    private static final Logger LOG = Logs.of(ConfigurationListeners.class);
 
     private final Supplier<Configuration> present;
     private final List<Subscription> all = new CopyOnWriteArrayList<>();

@@ -9,14 +9,14 @@ import io.concordat.files.FileErrors;
 import io.concordat.files.HostAddress;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A node that was moved while it was down knows only its old address, and learns no epoch before it listens. */
 public final class MissedMove {
-    private static final Logger LOG = LoggerFactory.getLogger(MissedMove.class);
+    private static final Logger LOG = Logs.of(MissedMove.class);
     private static final Duration SEARCH = Duration.ofSeconds(10);
 
     private MissedMove() {}

@@ -5,9 +5,9 @@ import io.concordat.config.Settings;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.memory.internal.HeapDemand;
+import io.concordat.runtime.internal.Logs;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares the limits of a node with the heap that its JVM really has. A node starts in a heap that is too small,
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * @param real {@link Runtime#maxMemory}
  */
 public record NodeHeap(Settings agreed, int groups, long changes, long real) {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeHeap.class);
+    private static final Logger LOG = Logs.of(NodeHeap.class);
     private static final long MIB = 1 << 20;
 
     static NodeHeap of(Configuration configuration, Settings own, boolean keepsChanges) {

@@ -1,17 +1,17 @@
 package io.concordat.node.internal.process;
 
 import io.concordat.runtime.ThreadRuntime;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.Uninterruptibly;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Closes the parts of a node once and in order, from any thread and any number of callers. */
 public final class NodeShutdown {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
+    private static final Logger LOG = Logs.of(NodeShutdown.class);
     /** More than the limits of all parts together. */
     private static final Duration LONGEST = Duration.ofMinutes(2);
 

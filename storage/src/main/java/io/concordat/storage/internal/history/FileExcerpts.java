@@ -2,6 +2,7 @@ package io.concordat.storage.internal.history;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.MalformedException;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -10,11 +11,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Keeps the beginning or the end of a file whose other entries must go. Trouble costs that part too. Blocks. */
 final class FileExcerpts {
-    private static final Logger LOG = LoggerFactory.getLogger(FileExcerpts.class);
+    private static final Logger LOG = Logs.of(FileExcerpts.class);
 
     private final HistorySite site;
     private final HistoryLimits limits;

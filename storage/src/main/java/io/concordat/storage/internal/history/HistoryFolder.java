@@ -7,6 +7,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.internal.log.ExecutedVersion;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.internal.history.GroupFiles.Held;
 import java.io.IOException;
@@ -24,14 +25,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Appends to the files of a history, sets aside those that the log does not confirm, and deletes those beyond its
  * limits. Blocks. Only {@link #of} and {@link #aside} are thread-safe.
  */
 final class HistoryFolder {
-    private static final Logger LOG = LoggerFactory.getLogger(HistoryFolder.class);
+    private static final Logger LOG = Logs.of(HistoryFolder.class);
 
     /** Bounds the heap and the inodes that many small groups take. */
     private static final int MAX_FILES = 50_000;

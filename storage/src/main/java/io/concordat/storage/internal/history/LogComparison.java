@@ -3,16 +3,16 @@ package io.concordat.storage.internal.history;
 import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.internal.log.LogPositions;
 import io.concordat.engine.internal.log.StoredGroups;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decides how much of a history the member's log confirms. That log may be an older copy. Blocks. */
 final class LogComparison {
-    private static final Logger LOG = LoggerFactory.getLogger(LogComparison.class);
+    private static final Logger LOG = Logs.of(LogComparison.class);
 
     private final KeyValueStore store;
     private final Map<Integer, Long> endsAtStart = new HashMap<>();

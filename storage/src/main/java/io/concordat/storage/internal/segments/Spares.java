@@ -1,12 +1,12 @@
 package io.concordat.storage.internal.segments;
 
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps segments ready whose blocks are already written. A write to them changes no metadata, so its sync needs no
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Used by one thread at a time.
  */
 final class Spares {
-    private static final Logger LOG = LoggerFactory.getLogger(Spares.class);
+    private static final Logger LOG = Logs.of(Spares.class);
 
     /** Twice what a group with the default settings drops at a snapshot. */
     static final int MOST = 8;

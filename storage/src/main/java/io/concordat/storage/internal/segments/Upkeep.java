@@ -1,6 +1,7 @@
 package io.concordat.storage.internal.segments;
 
 import io.concordat.engine.disk.StorageException;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.storage.internal.segments.SegmentLog.End;
 import java.io.IOException;
 import java.time.Duration;
@@ -8,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides when segments are freed and prepared: after each half of a segment, and when records were dropped. A pass
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * another. A store that has become quiet gives its spares back, and then runs nothing at all. Thread-safe.
  */
 final class Upkeep {
-    private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
+    private static final Logger LOG = Logs.of(Upkeep.class);
 
     /** The store is quiet if it has written less than {@link #QUIET_BYTES} in this time. */
     private static final Duration LOOK = Duration.ofMillis(500);

@@ -1,5 +1,6 @@
 package io.concordat.storage.internal.segments;
 
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,7 +9,6 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * How segments are written.
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * @param sync whether a write is synced before it counts
  */
 record WriteMode(int block, boolean sync, Opener opener) {
-    private static final Logger LOG = LoggerFactory.getLogger(WriteMode.class);
+    private static final Logger LOG = Logs.of(WriteMode.class);
 
     /** Each write repeats the last block, so larger blocks cost more than direct I/O saves. */
     private static final int LARGEST_BLOCK = 16 << 10;

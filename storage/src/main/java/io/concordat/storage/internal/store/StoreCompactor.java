@@ -2,6 +2,7 @@ package io.concordat.storage.internal.store;
 
 import io.concordat.api.KeyRange;
 import io.concordat.error.internal.Advice;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.storage.internal.FolderSize;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -19,11 +20,10 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs the compactions that a database {@linkplain CompactionDebt owes}, in the background. Thread-safe. */
 final class StoreCompactor {
-    private static final Logger LOG = LoggerFactory.getLogger(StoreCompactor.class);
+    private static final Logger LOG = Logs.of(StoreCompactor.class);
 
     /** For the writes that continue meanwhile. */
     private static final long SPARE_BYTES = 4 * StoreTuning.MEMTABLE_BYTES;

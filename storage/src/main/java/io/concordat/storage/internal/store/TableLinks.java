@@ -1,16 +1,16 @@
 package io.concordat.storage.internal.store;
 
+import io.concordat.runtime.internal.Logs;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Copies the files of a database. Tables never change, so they are shared where the file system has hard links. */
 final class TableLinks {
-    private static final Logger LOG = LoggerFactory.getLogger(TableLinks.class);
+    private static final Logger LOG = Logs.of(TableLinks.class);
     private static final AtomicBoolean WARNED = new AtomicBoolean();
 
     private TableLinks() {}
