@@ -69,7 +69,10 @@ final class HoldLease {
         levels.put(acquisition, new ArrayList<>());
         extended(until);
         if (renewal == null) {
-            renewal = session.after(session.options().renewalPeriod(), () -> renew(0));
+            // The lease counts from the sending, so a slow grant has used up a part of the first period.
+            LockOptions options = session.options();
+            long used = Math.max(0, Durations.nanos(options.ttl()) - remainingNanos());
+            renewal = session.afterNanos(Math.max(0, Durations.nanos(options.renewalPeriod()) - used), () -> renew(0));
         }
         return true;
     }
