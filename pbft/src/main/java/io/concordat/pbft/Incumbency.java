@@ -39,6 +39,7 @@ final class Incumbency {
         private long tickedAt;
         private long graceUntil;
         private long longestWait;
+        private long waitForNewView;
 
         private Turn(long view, long since) {
             this.view = view;
@@ -67,7 +68,7 @@ final class Incumbency {
         }
         if (!isCurrent()) {
             if (turn.view >= 0) {
-                length.ended(core.quorums.primary(turn.view), turn.longestWait);
+                length.ended(core.quorums.primary(turn.view), turn.longestWait, turn.waitForNewView);
             }
             turn = new Turn(core.view.number(), core.now());
         }
@@ -97,6 +98,9 @@ final class Incumbency {
             turn.waited = 0;
         } else if (!machineBusy) {
             turn.waited += now - turn.tickedAt;
+        }
+        if (awaited == NEW_VIEW) {
+            turn.waitForNewView = now - turn.since;
         }
         turn.tickedAt = now;
         turn.awaited = awaited;

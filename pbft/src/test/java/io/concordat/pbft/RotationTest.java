@@ -70,6 +70,22 @@ class RotationTest {
     }
 
     @Test
+    void turnsGrowWhileNewViewsAreSlowUnderMoreThanFPrimaries() {
+        start(4, "4s");
+        long slow = 750;
+        busy.delay(f -> f.matches(Phase.NEW_VIEW) && f.from() == 2 ? slow : 0);
+        busy.pass(40_000);
+        assertThat(busy.witness.view()).isGreaterThanOrEqualTo(9);
+
+        busy.delay(f -> f.matches(Phase.NEW_VIEW) ? slow : 0);
+        busy.pass(24_000);
+        long before = busy.witness.view();
+        busy.pass(32_000);
+
+        assertThat(busy.witness.view() - before).isEqualTo(2);
+    }
+
+    @Test
     void aClientThatBypassesThePrimariesOfABusyGroupDoesNotMakeTheTurnsGrow() {
         start(4, "1s");
         group.all.forEach(member -> member.machineBlocked = true);

@@ -3,6 +3,7 @@ package io.concordat.client.internal.routing;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.client.internal.link.TransferTime;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.WakeUp;
@@ -25,6 +26,8 @@ import java.util.function.Supplier;
  * commands. Confined to the client's loop.
  */
 final class PrimaryFirst {
+    private static final int NOBODY = 0;
+
     final int equal;
     private final Clock clock;
     final Supplier<Collection<GroupConnection>> members;
@@ -34,7 +37,7 @@ final class PrimaryFirst {
 
     private record Sending(Bytes session, long first) {}
 
-    /** A bundle that only {@code primary} has received so far. */
+    /** A bundle that only {@code primary} has received so far, which may be {@link #NOBODY}. */
     private record Withheld(Frame frame, int primary, long until) {}
 
     /**
@@ -55,12 +58,35 @@ final class PrimaryFirst {
             toAllBut(0, frame);
             return;
         }
-        primary.get().send(frame);
         Sending sending = new Sending(session, first);
         Withheld earlier = withheld.get(sending);
         long until = earlier == null ? aloneUntil : Math.min(earlier.until(), aloneUntil);
-        withheld.put(sending, new Withheld(frame, primary.get().node(), until));
+        withheld.put(sending, sentUnlessItOvertakes(sending, new Withheld(frame, NOBODY, until), primary.get()));
         wakeUp.by(until);
+    }
+
+    /**
+     * The former primary passes its bundles on, which takes a while if they are large. The next one would refuse a
+     * later bundle of their session that arrived first, and that bundle would then go to all members.
+     */
+    private Withheld sentUnlessItOvertakes(Sending sending, Withheld unsent, GroupConnection primary) {
+        for (Map.Entry<Sending, Withheld> other : withheld.entrySet()) {
+            Withheld kept = other.getValue();
+            if (kept.primary() != primary.node()
+                    && (kept.primary() == NOBODY || kept.frame().length() >= TransferTime.LEAST_MEASURED_BYTES)
+                    && other.getKey().first() < sending.first()
+                    && other.getKey().session().equals(sending.session())) {
+                return unsent;
+            }
+        }
+        primary.send(unsent.frame());
+        return new Withheld(unsent.frame(), primary.node(), unsent.until());
+    }
+
+    private void sendWaiting() {
+        primary()
+                .ifPresent(present -> withheld.replaceAll((sending, kept) ->
+                        kept.primary() == NOBODY ? sentUnlessItOvertakes(sending, kept, present) : kept));
     }
 
     /**
@@ -90,6 +116,7 @@ final class PrimaryFirst {
                             && sending.first() >= results.first()
                             && sending.first() - results.first()
                                     < results.outcomes().size());
+            sendWaiting();
         }
     }
 
@@ -115,6 +142,7 @@ final class PrimaryFirst {
         List<Withheld> due = new ArrayList<>();
         withheld.entrySet().removeIf(e -> which.test(e.getKey(), e.getValue()) && due.add(e.getValue()));
         due.forEach(kept -> toAllBut(kept.primary(), kept.frame()));
+        sendWaiting();
         return !due.isEmpty();
     }
 
