@@ -35,7 +35,7 @@ while_byzantine() {
   load && grep -q 'Byzantine actions' "$STATE/$1.log"
 }
 
-PROTOCOL=pbft new_cluster cluster --set pbft.rotation-interval=5s || exit 1
+PROTOCOL=pbft new_cluster cluster || exit 1
 step before load 15s || exit 1
 for fault in $FAULTS; do
   [ "$fault" = hang ] && run=while_hung || run=while_byzantine

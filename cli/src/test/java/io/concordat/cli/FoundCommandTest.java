@@ -68,29 +68,24 @@ class FoundCommandTest {
         }
         assertThat(log.list)
                 .map(ILoggingEvent::getFormattedMessage)
-                .hasSize(4)
+                .hasSize(2)
                 .anyMatch(line -> line.contains("block an upgrade"));
     }
 
     @Test
-    void rotationIsRecommendedUnlessItIsSet() {
+    void theDefencesNeedNoSettingsAndCauseAWarningOnlyIfTheyAreOff() {
+        assertThat(home.resolve("a/cluster.toml"))
+                .content()
+                .containsPattern("rotation-interval\"? = \"5s\"")
+                .containsPattern("unexecuted-commands\"? = \"?2000");
         String check = "found b" + TERMS + " --dry-run";
         assertThat(run(check).exits(0).err())
-                .contains(
-                        "--set pbft.rotation-interval=5s",
-                        "log.unexecuted-commands",
-                        "admin.approvals",
-                        "block an upgrade");
-        assertThat(run(check + " --set pbft.rotation-interval=1m").exits(0).err())
-                .doesNotContain("rotation");
-    }
-
-    @Test
-    void theBoundIsRecommendedBesideRotation() {
-        String check = "found b" + TERMS + " --dry-run --set pbft.rotation-interval=5s";
-        assertThat(run(check).exits(0).err()).contains("set log.unexecuted-commands");
-        assertThat(run(check + " --set log.unexecuted-commands=1000").exits(0).err())
-                .doesNotContain("unexecuted");
+                .contains("admin.approvals", "block an upgrade")
+                .doesNotContain("rotation", "unexecuted");
+        assertThat(run(check + " --set pbft.rotation-interval=off --set log.unexecuted-commands=off")
+                        .exits(0)
+                        .err())
+                .contains("leave out pbft.rotation-interval", "set log.unexecuted-commands");
         assertThat(run(check + " --set log.unexecuted-commands=100").exits(2).err())
                 .contains("limits.bundle-commands");
     }

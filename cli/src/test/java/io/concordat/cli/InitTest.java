@@ -33,10 +33,14 @@ class InitTest {
     }
 
     @Test
-    void theFilesOfRaftAndPbftDifferOnlyInTheProtocolAndTheKeys() throws IOException {
+    void theFilesOfRaftAndPbftDifferOnlyInTheProtocolItsDefencesAndTheKeys() throws IOException {
+        String defences = "log.unexecuted-commands = \"2000\"\npbft.rotation-interval = \"5s\"\n";
+        String pbft = filesWithoutKeys("pbft");
+
+        assertThat(pbft).contains(defences);
         assertThat(filesWithoutKeys("raft"))
                 .contains("protocol = \"raft\"")
-                .isEqualTo(filesWithoutKeys("pbft").replace("protocol = \"pbft\"", "protocol = \"raft\""));
+                .isEqualTo(pbft.replace(defences, "").replace("protocol = \"pbft\"", "protocol = \"raft\""));
     }
 
     private String filesWithoutKeys(String protocol) throws IOException {

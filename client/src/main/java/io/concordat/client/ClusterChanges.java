@@ -15,6 +15,7 @@ import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
+import io.concordat.change.internal.PbftDefences;
 import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Succession;
 import io.concordat.change.internal.UpgradeRisks;
@@ -269,9 +270,10 @@ public final class ClusterChanges {
         return result;
     }
 
-    /** Adds what follows from a removed member, a new group or a higher threshold, whichever call has made the edit. */
+    /** Adds what follows from other members, groups, thresholds or protocols, whichever call has made the edit. */
     private Configuration completed(Configuration before, Configuration edited, EpochHistory history) {
-        Configuration floored = GroupEdits.withFloors(edited, context.clock.wallMillis());
+        Configuration floored =
+                GroupEdits.withFloors(PbftDefences.following(before.roster(), edited), context.clock.wallMillis());
         Configuration ended =
                 Succession.ended(before.roster(), ApprovalRules.withoutBearerKeys(before, floored), history);
         return Invitation.tidied(
@@ -477,7 +479,8 @@ public final class ClusterChanges {
 
     /**
      * "raft" or "pbft". The switch to PBFT is refused with VERIFICATION_FAILED if the replicas' states differ. It
-     * revokes the key {@link EnrolledClient#SECRET}, so another administrator must make it.
+     * revokes the key {@link EnrolledClient#SECRET}, so another administrator must make it. It turns on {@code
+     * pbft.rotation-interval} and {@code log.unexecuted-commands}, unless they have a value.
      */
     public CompletableFuture<Configuration> setProtocol(String protocol, Duration timeout) {
         String name = protocol.strip().toLowerCase(Locale.ROOT);

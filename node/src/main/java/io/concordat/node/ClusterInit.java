@@ -76,7 +76,7 @@ public record ClusterInit(
                 .toList();
         byte[] id = new byte[16];
         random.nextBytes(id);
-        InitialSettings initial = InitialSettings.of(settingsOf(ConfigKey.Scope.CLUSTER), ofNodes(), nodes);
+        InitialSettings initial = InitialSettings.of(protocol, settingsOf(ConfigKey.Scope.CLUSTER), ofNodes(), nodes);
         ClusterFile cluster = new ClusterFile(
                         Bytes.wrap(id),
                         protocol,

@@ -12,7 +12,9 @@ import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.GroupRules;
 import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.MemberKeys;
+import io.concordat.change.internal.PbftDefences;
 import io.concordat.change.internal.RestoreFloor;
+import io.concordat.change.internal.Revisions;
 import io.concordat.change.internal.Succession;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.FrozenGroup;
@@ -266,11 +268,17 @@ public final class ClusterRestore {
                     i + 1, old.key(), true, placed.host(), placed.peerPort(), placed.clientPort(), name));
         }
 
+        Roster roster = new Roster(layout.protocol(), members);
+        SortedMap<String, String> chosen = layout.settingsOf(ConfigKey.Scope.CLUSTER);
+        Settings defended = PbftDefences.following(
+                saved.roster(), roster, Revisions.NEWEST, ConfigKeys.changed(saved.settings(), chosen));
+        // A chosen value, such as off, prevails.
+        chosen.keySet().retainAll(PbftDefences.KEYS);
         Configuration first = Configuration.first(
-                new Roster(layout.protocol(), members),
+                roster,
                 Invitation.withoutNodeNumbers(saved.clients()),
                 saved.groups(),
-                ConfigKeys.changed(saved.settings(), layout.settingsOf(ConfigKey.Scope.CLUSTER)),
+                ConfigKeys.changed(defended, chosen),
                 saved.revision());
         return ClientRights.carried(saved, GroupRules.typesCarried(saved, first));
     }

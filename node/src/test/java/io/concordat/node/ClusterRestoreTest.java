@@ -234,14 +234,20 @@ class ClusterRestoreTest {
         ClusterRestore.from(saved)
                 .nodes(4)
                 .set("protocol", "pbft")
+                .set("log.unexecuted-commands", "off")
                 .basePort(PortAllocator.freeRun(40))
                 .into(home.resolve("four"));
         try (TicketCluster four = new TicketCluster(home.resolve("four")).startAll();
                 ConcordatAdmin admin = four.admin()) {
+            assertThat(admin.configuration().settings().values())
+                    .containsEntry("pbft.rotation-interval", "5s")
+                    .doesNotContainKey("log.unexecuted-commands");
             assertThat(four.add(0)).isEqualTo(7);
             admin.addGroup("more", List.of("counter"));
             TicketCluster.add(four.client().group("more"), 3);
             assertThat(admin.backup(file).epoch()).isEqualTo(2);
+            assertThat(admin.unset("log.unexecuted-commands").settings().values())
+                    .containsEntry("log.unexecuted-commands", "2000");
         }
         ClusterRestore.from(file).nodes(1).set("protocol", "raft").into(home.resolve("one"));
         try (TicketCluster one = new TicketCluster(home.resolve("one")).startAll()) {

@@ -104,20 +104,22 @@ class FoundingTest {
 
     @Test
     void eachMissingDefenceHasOneWarningWhoseAdviceRemovesIt() throws IOException {
-        assertThat(with(SETTINGS).warnings()).hasSize(4);
+        assertThat(with(SETTINGS).warnings()).hasSize(2);
         assertThat(new Founding("raft", lines, admin, SETTINGS).warnings()).isEmpty();
 
         List<String> admins = List.of(
                 admin,
                 Founding.prepareAdministrator(root.resolve("x")),
                 Founding.prepareAdministrator(root.resolve("y")));
-        Map<String, String> defended =
-                Map.of("admin.approvals", "2", "pbft.rotation-interval", "5s", "log.unexecuted-commands", "1000");
+        Map<String, String> defended = Map.of("admin.approvals", "2");
         assertWarns(new Founding("pbft", lines.subList(0, 3), admins, defended), "tolerates no faulty member");
         assertWarns(new Founding("pbft", lines, admins, defended), "can block an upgrade");
         lines.add(Founding.prepare(root.resolve("e"), "e=127.0.0.1:" + PortAllocator.freeRun(2)));
         assertThat(new Founding("pbft", lines, admins, defended).warnings()).isEmpty();
-        assertWarns(new Founding("raft", lines, admins, defended), "raft trusts every member");
+        assertThat(new Founding("raft", lines, admins, defended).warnings())
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("raft trusts every member"),
+                        second -> assertThat(second).contains("log.unexecuted-commands"));
 
         for (String key : defended.keySet()) {
             Map<String, String> without = new TreeMap<>(defended);
@@ -127,6 +129,8 @@ class FoundingTest {
         for (Map.Entry<String, String> weaker : List.of(
                 Map.entry("admin.approvals", "1"),
                 Map.entry("admin.approvals", "3"),
+                Map.entry("pbft.rotation-interval", "off"),
+                Map.entry("log.unexecuted-commands", "off"),
                 Map.entry("pbft.rotation-exempt", "main"),
                 Map.entry("pbft.replace-slow-primary", "false"))) {
             Map<String, String> changed = new TreeMap<>(defended);

@@ -7,6 +7,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.PbftDefences;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
@@ -104,6 +105,7 @@ public record ClusterFile(
                     origin + ": " + RestoreFloor.KEY + " has no effect in a file", "--floor of restore or recover");
         }
         settings.replaceAll((key, value) -> ConfigKeys.named(key).portable(value));
+        settings.entrySet().removeIf(each -> PbftDefences.isOff(each.getKey(), each.getValue()));
         toml.allowOnly("here", PLAIN);
         List<NodeEntry> nodes = new ArrayList<>();
         for (TomlFile member : toml.tables("member")) {

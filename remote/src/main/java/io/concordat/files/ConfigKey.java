@@ -1,5 +1,6 @@
 package io.concordat.files;
 
+import io.concordat.change.internal.PbftDefences;
 import io.concordat.config.Settings.Units;
 import io.concordat.config.internal.ByteSizes;
 import java.util.List;
@@ -84,6 +85,9 @@ public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, l
 
     /** Throws {@link ConfigRefused}, naming key, value and what was expected. */
     public void check(String value) {
+        if (PbftDefences.isOff(name, value)) {
+            return;
+        }
         List<String> choices = CHOICES.get(name);
         if (choices != null && !choices.contains(value)) {
             throw ConfigRefused.usage(name + " = '" + value + "' cannot be used", String.join(" or ", choices));
@@ -110,6 +114,9 @@ public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, l
      */
     public String portable(String value) {
         check(value);
+        if (PbftDefences.isOff(name, value)) {
+            return PbftDefences.OFF;
+        }
         return switch (kind) {
             case TEXT, NUMBER -> value;
             case FLAG -> canonical(value);
@@ -120,6 +127,9 @@ public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, l
 
     /** One text for all spellings of a value. Throws {@link IllegalArgumentException} for what is no value. */
     String canonical(String value) {
+        if (PbftDefences.isOff(name, value)) {
+            return PbftDefences.OFF;
+        }
         return switch (kind) {
             case TEXT -> value;
             case FLAG -> value.strip().toLowerCase(Locale.ROOT);
@@ -131,10 +141,14 @@ public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, l
 
     private ConfigRefused unusable(String value) {
         String bounds = bounds().isEmpty() ? "" : " between " + kind.shown(least) + " and " + kind.shown(most);
-        return ConfigRefused.usage(name + " = '" + value + "' cannot be used", kind.description + bounds);
+        return ConfigRefused.usage(name + " = '" + value + "' cannot be used", kind.description + bounds + orOff());
     }
 
     public String bounds() {
-        return kind == Kind.TEXT || kind == Kind.FLAG ? "" : kind.shown(least) + " … " + kind.shown(most);
+        return kind == Kind.TEXT || kind == Kind.FLAG ? "" : kind.shown(least) + " … " + kind.shown(most) + orOff();
+    }
+
+    private String orOff() {
+        return PbftDefences.KEYS.contains(name) ? ", or " + PbftDefences.OFF : "";
     }
 }

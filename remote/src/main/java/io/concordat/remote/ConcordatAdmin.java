@@ -9,12 +9,14 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Right;
+import io.concordat.change.Roster;
 import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.KeyInheritance;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
+import io.concordat.change.internal.PbftDefences;
 import io.concordat.client.Administration;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClientShutdown;
@@ -454,10 +456,10 @@ public final class ConcordatAdmin implements AutoCloseable {
             }
             checked(() -> known.portable(value));
         });
-        return changeSettings(present -> ConfigKeys.changed(present, settings));
+        return changeSettings(present -> ConfigKeys.changed(present.settings(), settings));
     }
 
-    /** Gives an agreed key its default. */
+    /** Gives an agreed key its default. Under PBFT, rotation and the bound on unexecuted commands are on by default. */
     public Configuration unset(String key) {
         ConfigKey known = requireAgreed(key);
         if (key.equals(CommandLimits.KEY)) {
@@ -467,15 +469,19 @@ public final class ConcordatAdmin implements AutoCloseable {
             return set(key, known.otherwise());
         }
         return changeSettings(present -> {
-            TreeMap<String, String> values = new TreeMap<>(present.values());
+            TreeMap<String, String> values = new TreeMap<>(present.settings().values());
             values.remove(key);
+            Roster roster = present.roster();
+            Settings defended = PbftDefences.ofNewCluster(
+                    Settings.of(values), roster.protocol(), roster.voters().size(), present.revision());
+            values.compute(key, (same, absent) -> defended.values().get(key));
             return ConfigKeys.changed(Settings.of(values), Map.of());
         });
     }
 
-    private Configuration changeSettings(UnaryOperator<Settings> edit) {
+    private Configuration changeSettings(Function<Configuration, Settings> edit) {
         return change(next -> checked(() -> {
-            Settings settings = edit.apply(next.settings());
+            Settings settings = edit.apply(next);
             Protocols.checkSettings(next.roster().protocol(), settings);
             return next.withSettings(settings);
         }));

@@ -129,6 +129,7 @@ class DistantMemberTest {
         plan.costs = new Costs(1, 0);
         plan.workload = Workload.of(Idle::new, random -> Bytes.EMPTY, random -> Bytes.EMPTY);
         plan.settings = Settings.of(Map.of(
+                "pbft.rotation-interval", "off",
                 "snapshot.every-commands", "200000",
                 "snapshot.trailing-log", "256MiB",
                 "pbft.checkpoint-interval", "64"));

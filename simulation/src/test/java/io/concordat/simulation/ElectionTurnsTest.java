@@ -117,7 +117,7 @@ class ElectionTurnsTest {
 
     @Test
     void aPrimaryThatNeedsNoTurnOrdersAForwardedRequest() {
-        CrowdedCluster cluster = new CrowdedCluster("pbft", 10, Map.of());
+        CrowdedCluster cluster = new CrowdedCluster("pbft", 10, Map.of("pbft.rotation-interval", "off"));
         cluster.pass(5_000);
         cluster.world.network.link(cluster.clientMachine(), 1).faults().cut = true;
 
@@ -128,7 +128,8 @@ class ElectionTurnsTest {
 
     @Test
     void anIdlePrimaryOrdersAForwardedRequestBeforeItsNextTick() {
-        CrowdedCluster cluster = new CrowdedCluster("pbft", 2, Map.of("pbft.request-timeout", "500ms"));
+        CrowdedCluster cluster =
+                new CrowdedCluster("pbft", 2, Map.of("pbft.request-timeout", "500ms", "pbft.rotation-interval", "off"));
         cluster.millisUntilReady();
         ClientSession session = cluster.await(cluster.client(1).openSession(Duration.ofHours(1), CrowdedCluster.LONG));
         for (int warm = 0; warm < 40; warm++) {

@@ -69,7 +69,7 @@ class HalfBrokenHostsTest {
     }
 
     private static ScriptedChanges healthy(String protocol) {
-        return healthy(protocol, Map.of());
+        return healthy(protocol, Map.of(Rotation.KEY, "off"));
     }
 
     private static ScriptedChanges healthy(String protocol, Map<String, String> more) {

@@ -2,12 +2,14 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.config.Settings;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
 import io.concordat.simulation.internal.plan.ChangeKind;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +44,10 @@ class LeaderTaskSeedsTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void newClientKeysAndGroupsInterruptNoTask(String protocol) {
-        SimulationPlan plan = plan(protocol).with(each -> each.faults = EnumSet.noneOf(FaultKind.class));
+        SimulationPlan plan = plan(protocol).with(each -> {
+            each.faults = EnumSet.noneOf(FaultKind.class);
+            each.settings = Settings.of(Map.of("pbft.rotation-interval", "off"));
+        });
         for (long seed = 1; seed <= Seeds.last(1, 20); seed++) {
             SimulationRun run = new SimulationRun(plan, seed, () -> ClientBehaviour.CORRECT);
             assertThat(run.run().violations()).as("seed %d", seed).isEmpty();

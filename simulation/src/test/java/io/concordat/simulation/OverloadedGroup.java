@@ -84,6 +84,8 @@ final class OverloadedGroup {
         plan.workload = Workload.of(NotesExecution::new, random -> Bytes.EMPTY, random -> Bytes.EMPTY);
         plan.settings = Settings.of(Map.of(
                 "raft.lease", "false",
+                // So that each change of view shows a suspicion.
+                "pbft.rotation-interval", "off",
                 "snapshot.every-commands", "200000",
                 "snapshot.trailing-log", "256MiB",
                 "snapshot.transfer-rate", "64MiB",

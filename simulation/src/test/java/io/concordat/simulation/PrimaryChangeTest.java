@@ -41,7 +41,7 @@ class PrimaryChangeTest {
 
     @Test
     void aPrimaryThatServesJustInTimeIsReplacedWithoutItsHelp() {
-        start(new Stalling(), Map.of("pbft.request-timeout", "2s"));
+        start(new Stalling(), Map.of("pbft.request-timeout", "2s", Rotation.KEY, "off"));
         SimulatedNode slow = world.leader();
         long usual = batchesIn(1_000);
         stalling = slow.number;

@@ -22,9 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class RobustnessTest {
     private static final Duration TURN = Duration.ofSeconds(5);
-    private static final Map<String, String> ROTATION = Map.of("pbft.rotation-interval", "5s");
-    private static final Map<String, String> BOUNDED =
-            Map.of("pbft.rotation-interval", "5s", "log.unexecuted-commands", "1000");
+    private static final Map<String, String> AS_INIT = Map.of();
+    private static final Map<String, String> NO_ROTATION = Map.of("pbft.rotation-interval", "off");
 
     /** The member sends 96 MB to each of the others, and each group alone would have room for its part. */
     private static final long MOST_PEER_BYTES = 32 << 20;
@@ -41,22 +40,20 @@ class RobustnessTest {
         assertBoundedByTurns(FaultTable.named(name), 2);
     }
 
-    /** The manual names the exception: rotation alone does not bound the work that a primary orders. */
     static Stream<String> rotationBoundsTheLoss() {
         return Stream.concat(
                         FaultTable.ROWS.stream(), LongStream.rangeClosed(1, 10).mapToObj(FaultTable::combination))
-                .map(LastingFault::name)
-                .filter(name -> !name.equals("stuffed-batches"));
+                .map(LastingFault::name);
     }
 
     @Test
     void withTheBoundAPrimaryThatFillsTheLogCostsLittleMoreThanItsTurn() {
-        assertServed(new RobustnessRun(FaultTable.named("stuffed-batches"), BOUNDED).measure(TURN.multipliedBy(4)), 60);
+        assertServed(new RobustnessRun(FaultTable.named("stuffed-batches"), AS_INIT).measure(TURN.multipliedBy(4)), 60);
     }
 
     /** Every quorum needs the slow member's vote, which waits for its state machine. */
     @ParameterizedTest
-    @CsvSource({"5s", "''"})
+    @CsvSource({"5s", "off"})
     void withTheBoundAndOneMemberDownTheGroupKeepsThePaceOfASlowOne(String turn) {
         LastingFault fault = new LastingFault(
                 "down-and-slow",
@@ -67,7 +64,7 @@ class RobustnessTest {
                     cluster.node(4).crash();
                     cluster.node(3).cpu().orElseThrow().slowDown(2);
                 });
-        Map<String, String> settings = Map.of("pbft.rotation-interval", turn, "log.unexecuted-commands", "1000");
+        Map<String, String> settings = Map.of("pbft.rotation-interval", turn);
         ServiceLevel level = new RobustnessRun(fault, settings).measure(Duration.ofSeconds(25));
 
         assertThat(level.violations()).isEmpty();
@@ -77,7 +74,7 @@ class RobustnessTest {
 
     @Test
     void aPrimaryWithASlowDiskIsReplacedWithoutRotation() {
-        RobustnessRun run = new RobustnessRun(FaultTable.named("slow-disk"), Map.of());
+        RobustnessRun run = new RobustnessRun(FaultTable.named("slow-disk"), NO_ROTATION);
         assertThat(run.measure(Duration.ofSeconds(5)).percent()).isLessThan(40);
 
         assertThat(run.measure(Duration.ofSeconds(20)).views()).isEqualTo(1);
@@ -89,7 +86,7 @@ class RobustnessTest {
     @ParameterizedTest
     @CsvSource({"4:forward-flood, 72", "flood-to-all, 72", "invented-sessions, 90"})
     void aFloodGetsAtMostTheShareOfOneKeyAndEndsNoView(String name, int leastPercent) {
-        ServiceLevel level = new RobustnessRun(FaultTable.named(name), Map.of()).measure(Duration.ofSeconds(40));
+        ServiceLevel level = new RobustnessRun(FaultTable.named(name), NO_ROTATION).measure(Duration.ofSeconds(40));
 
         assertServed(level, leastPercent);
         assertThat(level.views()).isZero();
@@ -98,19 +95,21 @@ class RobustnessTest {
     @Test
     void unwantedBatchesDoNotHoldUpTheVerificationOfProposals() {
         assertServed(
-                new RobustnessRun(FaultTable.named("4:unwanted-batches"), Map.of()).measure(Duration.ofSeconds(2)), 70);
+                new RobustnessRun(FaultTable.named("4:unwanted-batches"), NO_ROTATION).measure(Duration.ofSeconds(2)),
+                70);
     }
 
     @Test
     void whatAPeerOccupiesDoesNotGrowWithTheGroups() {
-        ServiceLevel level = new RobustnessRun(FaultTable.named("4:hoarding"), Map.of()).measure(Duration.ofSeconds(3));
+        ServiceLevel level =
+                new RobustnessRun(FaultTable.named("4:hoarding"), NO_ROTATION).measure(Duration.ofSeconds(3));
 
         assertServed(level, 70);
         assertThat(level.peerBytes()).isBetween(1L << 20, MOST_PEER_BYTES);
     }
 
     private static void assertBoundedByTurns(LastingFault fault, long cycles) {
-        ServiceLevel level = new RobustnessRun(fault, ROTATION).measure(TURN.multipliedBy(cycles * fault.members()));
+        ServiceLevel level = new RobustnessRun(fault, AS_INIT).measure(TURN.multipliedBy(cycles * fault.members()));
 
         if (fault.members() == 4) {
             // A primary that both delays and starves its successor can also cost that member its time to catch up.
@@ -118,9 +117,7 @@ class RobustnessTest {
                     && fault.behaviours().size() > 1;
             assertServed(level, spoilsNextTurn ? 65 : 70);
         } else {
-            assertRates(level, 65);
-            // Two faulty turns in a row last as long as the timeout of each client's command.
-            assertThat(level.failures()).isLessThanOrEqualTo(4 * cycles);
+            assertServed(level, 65);
         }
     }
 

@@ -56,7 +56,7 @@ class SharedLinksTest {
     /** The links carry a command in 1.2 s, so a round of all takes twice their timeout. */
     @Test
     void aPbftCrowdGetsAnswersAllTheTime() {
-        start("pbft");
+        start("pbft", "off");
         crowd(16, 2 * MEGABIT, 100_000);
 
         cluster.pass(90_000);
@@ -67,10 +67,15 @@ class SharedLinksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"500000, 200000, 8", "500000, 200000, 40", "500000, 1000000, 2", "125000, 100000, 6", "60000, 50000, 4"
+    @CsvSource({
+        "500000, 200000, 8, 5s",
+        "500000, 200000, 40, 5s",
+        "500000, 1000000, 2, 5s",
+        "125000, 100000, 6, 5s",
+        "60000, 50000, 4, off"
     })
-    void aPbftClientFillsItsUplinkWithCommandsAndNotWithCopies(long uplink, int bytes, int writers) {
-        start("pbft");
+    void aPbftClientFillsItsUplinkWithCommandsAndNotWithCopies(long uplink, int bytes, int writers, String turn) {
+        start("pbft", turn);
         thinClient(uplink, bytes, writers);
 
         cluster.pass(30_000);
@@ -125,8 +130,15 @@ class SharedLinksTest {
 
     /** Group 0 has the locks, and another one the commands. One member leads both. */
     private void start(String protocol) {
+        start(protocol, "5s");
+    }
+
+    private void start(String protocol, String turn) {
         cluster = new CrowdedCluster(
-                protocol, GROUP + 1, Map.of("leader.move-after", "0s"), new CrowdedCluster.Hosting() {
+                protocol,
+                GROUP + 1,
+                Map.of("leader.move-after", "0s", "pbft.rotation-interval", turn),
+                new CrowdedCluster.Hosting() {
                     @Override
                     public StateMachine machine(int node, int group, StateMachine usual) {
                         return group == 0

@@ -44,13 +44,27 @@ class ThinLinksTest {
         assertThat(written).isGreaterThan(18 * rate * 8 / 10);
     }
 
+    /** Each change of primary discards a proposal that has been on its way for seconds. */
+    @Test
+    void withRotationSuchALinkCarriesAboutHalfItsRate() {
+        long rate = 256 << 10;
+        write(Revisions.NEWEST, rate, 18, "5s");
+
+        assertThat(written).isGreaterThan(18 * rate * 45 / 100);
+    }
+
     private CrowdedCluster write(int revision, long bytesPerSecond, int seconds) {
-        CrowdedCluster cluster = new CrowdedCluster("pbft", 2, Map.of(), new CrowdedCluster.Hosting() {
-            @Override
-            public int revision() {
-                return revision;
-            }
-        });
+        return write(revision, bytesPerSecond, seconds, "off");
+    }
+
+    private CrowdedCluster write(int revision, long bytesPerSecond, int seconds, String turn) {
+        CrowdedCluster cluster =
+                new CrowdedCluster("pbft", 2, Map.of("pbft.rotation-interval", turn), new CrowdedCluster.Hosting() {
+                    @Override
+                    public int revision() {
+                        return revision;
+                    }
+                });
         cluster.millisUntilReady();
         ClientSession session = cluster.await(cluster.client(1).openSession(Duration.ofHours(1), CrowdedCluster.LONG));
         cluster.world.network.observe((from, to, frame) -> sent += frame.length());

@@ -39,7 +39,7 @@ class ThinUplinksTest {
     @ParameterizedTest
     @CsvSource({"pbft, 1, 50, 17000", "pbft, 12, 1, 50000", "raft, 1, 50, 17000", "raft, 12, 1, 50000"})
     void aGroupGivesMostOfTheRateAndSendsEachCommandOnce(String protocol, int sessions, int writers, int bytes) {
-        start(protocol, Map.of());
+        start(protocol, Map.of("pbft.rotation-interval", "off"));
         long term = term();
         int others = cluster.members.size() - 1;
 
@@ -195,7 +195,7 @@ class ThinUplinksTest {
     /** The proposal would need a minute, while the primary's beats get through. */
     @Test
     void aPrimaryThatTricklesItsProposalIsReplacedAfterSixteenTimeouts() {
-        start("pbft", Map.of());
+        start("pbft", Map.of("pbft.rotation-interval", "off"));
         ClientSession session = open();
         // The client now knows that its own link is fast, and does not wait long for the primary.
         cluster.await(session.submit(Bytes.wrap(new byte[20_000]), TIMEOUT));

@@ -5,6 +5,7 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.NamesInSettings;
+import io.concordat.change.internal.PbftDefences;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
@@ -170,6 +171,10 @@ public final class ConfigCommand {
             }
             Configuration now = values.size() == 1 ? admin.set(words.get(0), words.get(1)) : admin.set(values);
 
+            if (values.containsKey("protocol") && now.roster().byzantine()) {
+                Map<String, String> inForce = ConfigKeys.inForce(now.settings());
+                PbftDefences.KEYS.forEach(key -> Output.say("note: " + key + " is " + inForce.get(key) + "."));
+            }
             return report(admin.first(), now, List.copyOf(values.keySet()), options.output);
         });
     }

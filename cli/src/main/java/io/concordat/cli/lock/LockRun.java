@@ -1,6 +1,7 @@
 package io.concordat.cli.lock;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Rotation;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
@@ -8,6 +9,7 @@ import io.concordat.cli.ResultCommand.ClientCommand;
 import io.concordat.cli.internal.Arguments;
 import io.concordat.cli.internal.DoubtfulArguments;
 import io.concordat.error.ErrorCode;
+import io.concordat.files.ClusterFile;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
@@ -39,6 +41,9 @@ abstract class LockRun extends ClientCommand {
                     + " status of COMMAND.")
     static final class Run extends LockRun {}
 
+    /** The grace period takes half of the usual lease, and the rest would not outlast a stalled turn. */
+    private static final Duration LEASE_WITH_TURNS = Duration.ofSeconds(20);
+
     /** The arguments of a command need not be text. */
     static final class Unchanged implements ITypeConverter<String> {
         @Override
@@ -58,8 +63,9 @@ abstract class LockRun extends ClientCommand {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description = "How long the lock stays held when this process is gone (default 10s).")
-    private Duration ttl = Duration.ofSeconds(10);
+            description = "How long the lock stays held when this process is gone (default 10s; 20s where PBFT"
+                    + " primaries take turns).")
+    private @Nullable Duration ttl;
 
     @Option(
             names = "--grace",
@@ -94,16 +100,13 @@ abstract class LockRun extends ClientCommand {
         if (instead != null && (instead < 0 || instead > 255)) {
             throw CommandFailed.usage("-E " + instead + " is not an exit status", "0 to 255");
         }
-        if (ttl.toMillis() < 500) {
+        if (ttl != null && ttl.toMillis() < 500) {
             throw CommandFailed.usage("a lease of " + ttl.toMillis() + " ms cannot be kept", "--ttl 500ms or more");
         }
         DoubtfulArguments.noteInvisibleEnd(arguments.get(0));
         MistakenVerb.check(Objects.requireNonNull(spec).commandLine(), arguments);
-        LockOptions options = LockOptions.ofTtl(ttl)
-                .withRenewal(ttl.dividedBy(4), 10, Duration.ofMillis(100))
-                .withTimeout(target.timeout());
         try (ClusterConnection connection = target.connect();
-                LockClient locks = new LockClient(connection.client(), options)) {
+                LockClient locks = new LockClient(connection.client(), options(connection))) {
             Thread hook = new Thread(locks::close, "leave-the-queue");
             Runtime.getRuntime().addShutdownHook(hook);
             // Reaching the cluster counts against --timeout, not against --wait.
@@ -119,11 +122,20 @@ abstract class LockRun extends ClientCommand {
         }
     }
 
+    private LockOptions options(ClusterConnection connection) {
+        ClusterFile known = connection.present();
+        boolean rotates = Rotation.rotates(known.roster(), known.settings(), target.group());
+        Duration lease = ttl != null ? ttl : rotates ? LEASE_WITH_TURNS : LockOptions.DEFAULTS.ttl();
+        return LockOptions.ofTtl(lease)
+                .withRenewal(lease.dividedBy(4), 10, Duration.ofMillis(100))
+                .withTimeout(target.timeout());
+    }
+
     private int child(List<Bytes> command, HeldLock held) throws InterruptedException {
         Map<String, String> variables =
                 Map.of("CONCORDAT_FENCE", Long.toString(held.fence()), "CONCORDAT_LOCK", held.name());
         Duration lease = held.ttl();
-        if (lease.compareTo(ttl) < 0) {
+        if (ttl != null && lease.compareTo(ttl) < 0) {
             Output.say("note: the lease is " + lease.toSeconds() + " s, half of limits.session-life-seconds.");
         }
         int status;

@@ -1,10 +1,13 @@
 package io.concordat.cli.simulate;
 
+import io.concordat.change.internal.PbftDefences;
+import io.concordat.change.internal.Rotation;
 import io.concordat.change.internal.UnexecutedCommands;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
 import io.concordat.config.Limits;
+import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigKeys;
 import io.concordat.node.Json;
@@ -39,8 +42,7 @@ import picocli.CommandLine.Parameters;
             "  concordat robustness --seeds 1..20 --rotation 5s    random combinations of behaviours"
         })
 public final class RobustnessCommand extends ResultCommand {
-    private static final String ROTATION = "pbft.rotation-interval";
-    private static final String OFF = "off";
+    private static final String AS_INIT = "default";
 
     /** A part of a cycle would count some members' turns more often than others. */
     private static final Duration TIME_PER_MEMBER = Duration.ofSeconds(10);
@@ -58,11 +60,15 @@ public final class RobustnessCommand extends ResultCommand {
             names = "--rotation",
             paramLabel = "TIME",
             split = ",",
-            description = "The values of pbft.rotation-interval with which each fault runs (default off,5s).")
-    private List<String> rotations = List.of(OFF, "5s");
+            description = "The values of pbft.rotation-interval with which each fault runs. The word default stands for"
+                    + " the value that init writes (default off,default).")
+    private List<String> rotations = List.of(PbftDefences.OFF, AS_INIT);
 
-    @Option(names = "--bound", paramLabel = "N", description = "The value of log.unexecuted-commands (default: none).")
-    private @Nullable Integer bound;
+    @Option(
+            names = "--bound",
+            paramLabel = "N",
+            description = "The value of log.unexecuted-commands, or off (default: as init writes it).")
+    private @Nullable String bound;
 
     @Option(
             names = "--sim-time",
@@ -75,7 +81,7 @@ public final class RobustnessCommand extends ResultCommand {
         rotations.forEach(rotation ->
                 settings(rotation).forEach((key, value) -> ConfigKeys.named(key).check(value)));
         int bundle = Limits.DEFAULTS.bundleCommands();
-        if (bound != null && bound < bundle) {
+        if (UnexecutedCommands.violation(Settings.of(settings(AS_INIT)), Limits.DEFAULTS) != null) {
             throw CommandFailed.usage("--bound is less than one bundle of the simulated cluster", bundle + " or more");
         }
         if (simTime != null && simTime.toSeconds() < 1) {
@@ -106,11 +112,11 @@ public final class RobustnessCommand extends ResultCommand {
 
     private Map<String, String> settings(String rotation) {
         Map<String, String> settings = new TreeMap<>();
-        if (!rotation.equals(OFF)) {
-            settings.put(ROTATION, rotation);
+        if (!rotation.equals(AS_INIT)) {
+            settings.put(Rotation.KEY, rotation);
         }
         if (bound != null) {
-            settings.put(UnexecutedCommands.KEY, bound.toString());
+            settings.put(UnexecutedCommands.KEY, bound);
         }
         return settings;
     }
@@ -134,7 +140,9 @@ public final class RobustnessCommand extends ResultCommand {
         level.violations().stream()
                 .limit(1)
                 .forEach(first -> violations.add(fault.name() + " with --rotation " + rotation + " broke " + first));
-        Map<String, Object> row = Json.object("fault", fault.name(), "rotation", rotation);
+        String turn = PbftDefences.ofNewCluster(Settings.of(settings(rotation)), "pbft", fault.members())
+                .text(Rotation.KEY, PbftDefences.OFF);
+        Map<String, Object> row = Json.object("fault", fault.name(), "rotation", turn);
         row.put("percent", Math.round(level.percent()));
         row.put("worstClientPercent", Math.round(level.worstClientPercent()));
         row.put("longestMillis", level.longestWait().toMillis());

@@ -1,6 +1,7 @@
 package io.concordat.node.internal.directory;
 
 import io.concordat.change.internal.FrameLimits;
+import io.concordat.change.internal.PbftDefences;
 import io.concordat.change.internal.ReplaySettings;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -22,12 +23,14 @@ import java.util.TreeMap;
 /** The groups and the agreed settings with which a cluster begins. */
 public record InitialSettings(List<GroupEntry> groups, Settings agreed) {
     /**
-     * Adds the limits that follow from the {@code chosen} keys of the cluster. Throws {@link ConfigRefused}.
+     * Adds the limits and defences that follow from the {@code chosen} keys of the cluster. Throws {@link
+     * ConfigRefused}.
      *
      * @param own the keys of each node
      */
-    public static InitialSettings of(Map<String, String> chosen, Settings own, int nodes) {
-        SortedMap<String, String> values = new TreeMap<>(chosen);
+    public static InitialSettings of(String protocol, Map<String, String> chosen, Settings own, int nodes) {
+        SortedMap<String, String> values = new TreeMap<>(
+                PbftDefences.ofNewCluster(Settings.of(chosen), protocol, nodes).values());
         List<String> services =
                 List.of(ConfigKeys.text(Settings.of(values), "services").split("\\s*,\\s*"));
         List<GroupEntry> groups = InitialGroups.of(services, values.getOrDefault("groups", ""));
@@ -45,7 +48,8 @@ public record InitialSettings(List<GroupEntry> groups, Settings agreed) {
     /** The {@code chosen} settings with all limits that a new cluster stores. Throws {@link ConfigRefused}. */
     public static MemoryPlan plan(Map<String, String> chosen, int groups, Settings own) {
         Limits given = ConfigKeys.limits(Settings.of(ConfigKeys.expanded(chosen, Settings.NONE)));
-        SortedMap<String, String> values = new TreeMap<>(chosen);
+        SortedMap<String, String> values =
+                new TreeMap<>(PbftDefences.withoutOff(Settings.of(chosen)).values());
         // All remote clients share one key. A quarter of limits.connections stays for the other keys.
         values.putIfAbsent("limits.connections-per-client", Long.toString(3L * given.connections() / 4));
         // They all connect at once after a change of leader, and must not evict each other while they wait.

@@ -1,6 +1,7 @@
 package io.concordat.node.internal.founding;
 
 import io.concordat.approval.internal.Threshold;
+import io.concordat.change.internal.PbftDefences;
 import io.concordat.change.internal.Rotation;
 import io.concordat.change.internal.UnexecutedCommands;
 import io.concordat.config.Settings;
@@ -8,15 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one party could do to the others under the terms of a founding. These are only warnings, because the defaults of
- * epoch 0 are frozen. Other terms remove each of them.
+ * What one party could do to the others under the terms of a founding. Other terms remove each warning.
  */
 final class MissingDefences {
     private static final int FEWEST_PBFT_VOTERS = 4;
 
     private MissingDefences() {}
 
-    static List<String> of(String protocol, int founders, int administrators, Settings agreed) {
+    static List<String> of(String protocol, int founders, int administrators, Settings chosen) {
+        Settings agreed = PbftDefences.ofNewCluster(chosen, protocol, founders);
         boolean pbft = protocol.equals("pbft");
         boolean joint = Threshold.isJoint(agreed);
         List<String> found = new ArrayList<>();
@@ -32,9 +33,9 @@ final class MissingDefences {
             found.add("raft trusts every member, so the operator of one member can get round the approvals. If the"
                     + " parties distrust each other, choose pbft.");
         }
-        if ((pbft || joint) && agreed.text(UnexecutedCommands.KEY, "").isEmpty()) {
+        if ((pbft || joint) && !PbftDefences.isOn(agreed, UnexecutedCommands.KEY)) {
             found.add("one key can fill a log with slow commands, and so hold up all clients and its own"
-                    + " revocation. To bound that, set " + UnexecutedCommands.KEY + ", for example to 1000.");
+                    + " revocation. To bound that, set " + UnexecutedCommands.KEY + ", for example to 2000.");
         }
         if (pbft) {
             found.addAll(againstOneMember(founders, agreed));
@@ -44,13 +45,10 @@ final class MissingDefences {
 
     private static List<String> againstOneMember(int founders, Settings agreed) {
         List<String> found = new ArrayList<>();
-        if (agreed.text(Rotation.KEY, "").isEmpty()) {
-            found.add("without rotation, a malicious primary can slow the cluster down until it is dismissed. To bound"
-                    + " that, all parties found with the same interval, as in --set " + Rotation.KEY + "=5s, or later"
-                    + " run `concordat config set " + Rotation.KEY + " 5s`.");
-        } else if (!agreed.text(Rotation.EXEMPT, "").isEmpty()) {
-            found.add("a malicious primary can slow the groups in " + Rotation.EXEMPT
-                    + " down until it is dismissed. To bound that, leave that setting out.");
+        boolean rotates = PbftDefences.isOn(agreed, Rotation.KEY);
+        if (!rotates || !agreed.text(Rotation.EXEMPT, "").isEmpty()) {
+            found.add("a malicious primary can slow a group without rotation down until it is dismissed. To bound"
+                    + " that, leave out " + (rotates ? Rotation.EXEMPT : Rotation.KEY) + ".");
         }
         if (!agreed.text(Rotation.REPLACE_SLOW, "").isEmpty() && !agreed.flag(Rotation.REPLACE_SLOW, true)) {
             found.add("a primary is not replaced for being slow. To have it replaced, leave out "

@@ -2,6 +2,7 @@ package io.concordat.node.internal.local;
 
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.PbftDefences;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
@@ -85,7 +86,7 @@ public record LocalCluster(
                         List.of(Ed25519Key.ofSeed(clientSeed).publicKey()),
                         List.of(Ed25519Key.ofSeed(adminSeed).publicKey()),
                         groups,
-                        Settings.of(agreed))
+                        PbftDefences.ofNewCluster(Settings.of(agreed), protocol, memberSeeds.size(), revision))
                 .withRevision(revision);
         ConfigurationChecks.ofApprovals(file.settings(), 1);
         ConfigurationChecks.ofPriorities(file.settings(), file.roster());

@@ -4,6 +4,8 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.Rotation;
 import io.concordat.client.Administration;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
@@ -22,6 +24,7 @@ import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.SimulatedRuntime;
 import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import io.concordat.simulation.internal.world.Configurations;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +56,9 @@ public final class SimulatedClient {
 
     /** The pace in a busy seed, whose load must stay near half of the capacity. */
     private static final long BESIDE_LOAD_MILLIS = 400;
+
+    /** A lost proposal, the complaints, VIEW-CHANGE, NEW-VIEW, and the forward to the next primary. */
+    private static final int TRIPS_BETWEEN_TURNS = 5;
 
     /** By then the cluster has its first leader. */
     private static final long FIRST_LEADER = 4_000 * MILLI;
@@ -525,7 +531,9 @@ public final class SimulatedClient {
 
     /** How long the messages of one request travel, at most. */
     private long travelling() {
-        return ONE_WAY_TRIPS * cluster.plan.delayNanos;
+        Configuration first = cluster.first();
+        boolean rotates = Rotation.rotates(first.roster(), first.settings(), Configurations.name(group));
+        return (ONE_WAY_TRIPS + (rotates ? TRIPS_BETWEEN_TURNS : 0)) * cluster.plan.delayNanos;
     }
 
     private void openSession(long timeoutNanos) {

@@ -15,6 +15,7 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.Change;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.Handover;
+import io.concordat.change.internal.PbftDefences;
 import io.concordat.change.internal.Ready;
 import io.concordat.crypto.Verifier;
 import io.concordat.protocol.LogWrite.LogTail;
@@ -237,9 +238,12 @@ public final class EpochInvariants {
         Configuration present = newest();
         // Any edit drops the list of epochs, which the administrator has not asked for.
         Configuration content = next.withRevision(next.revision());
+        // The administrator's client adds the settings that follow from another protocol or number of voters.
+        Configuration bare = content.withSettings(present.settings());
+        Configuration asked = PbftDefences.following(present.roster(), bare).equals(content) ? bare : content;
         long askers = present.membership().adminKeys().stream()
                 .filter(key -> requests.stream()
-                        .anyMatch(request -> request.key.equals(key) && request.matches.test(present, content)))
+                        .anyMatch(request -> request.key.equals(key) && request.matches.test(present, asked)))
                 .count();
         int needed = Integer.parseInt(present.settings().text(Threshold.KEY, "1"));
         checks.require(

@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.plan;
 
 import io.concordat.change.internal.DateTolerance;
 import io.concordat.change.internal.LeaderPriorities;
+import io.concordat.change.internal.PbftDefences;
 import io.concordat.change.internal.Rotation;
 import io.concordat.change.internal.UnexecutedCommands;
 import io.concordat.config.Limits;
@@ -113,17 +114,25 @@ public final class SeededSettings {
         } else if (plan.load != null) {
             values.putIfAbsent(LeaderPriorities.MOVE_AFTER, "0s");
         }
-        if (plan.varied && plan.load == null && new SeededRandom(seed ^ ROTATION_SEED).chance(0.2)) {
+        RandomSource turns = new SeededRandom(seed ^ ROTATION_SEED);
+        if (plan.load != null) {
+            values.putIfAbsent(Rotation.KEY, PbftDefences.OFF);
+        } else if (plan.varied && turns.chance(0.2)) {
             values.putIfAbsent(Rotation.KEY, "2s");
+        } else if (plan.varied && turns.chance(0.5)) {
+            values.putIfAbsent(Rotation.KEY, PbftDefences.OFF);
         }
         return Settings.of(values);
     }
 
-    /** {@code drawn}, in some seeds with the lowest bound on unexecuted commands that {@code limits} allow. */
+    /** {@code drawn}, in some seeds with no bound on unexecuted commands, or the lowest that {@code limits} allow. */
     public static Settings withBound(Settings drawn, SimulationPlan plan, Limits limits, long seed) {
         TreeMap<String, String> values = new TreeMap<>(drawn.values());
-        if (plan.varied && new SeededRandom(seed ^ BOUND_SEED).chance(0.3)) {
+        RandomSource random = new SeededRandom(seed ^ BOUND_SEED);
+        if (plan.varied && random.chance(0.3)) {
             values.putIfAbsent(UnexecutedCommands.KEY, Integer.toString(limits.bundleCommands()));
+        } else if (plan.varied && random.chance(0.5)) {
+            values.putIfAbsent(UnexecutedCommands.KEY, PbftDefences.OFF);
         }
         return Settings.of(values);
     }

@@ -28,7 +28,7 @@ public record LastingFault(
     }
 
     /** Backups are patient while a frame from the primary is in transit. */
-    LastingFault claimingTransit() {
+    public LastingFault claimingTransit() {
         return new LastingFault(
                 name + "+transit",
                 faulty,
