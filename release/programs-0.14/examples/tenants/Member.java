@@ -15,7 +15,7 @@ public final class Member {
                 .onFailure(reason -> System.exit(1))
                 .start();
         Runtime.getRuntime().addShutdownHook(new Thread(node::close));
-        node.whileLeadingEach(Metadata.TYPE, tenant -> new UsageReport(node, tenant, Member::print));
+        node.whileLeadingEachResumable(Metadata.TYPE, tenant -> new UsageReport(node, tenant, Member::print));
         System.out.println("started " + node.id());
         Thread.currentThread().join();
     }

@@ -163,7 +163,7 @@ public final class Payments extends RecordMachine<Payments.Request> {
         try (TestCluster cluster = members.host("payments", Payments::new).start()) {
             Inbox inbox = new Inbox();
             for (int member : cluster.members()) {
-                RELAY.start(cluster.node(member), "payments", inbox::receive);
+                RELAY.trustingMembers().start(cluster.node(member), "payments", inbox::receive);
             }
             // One patient call, and no loop: it retries by itself while the group has no leader.
             TypedGroup<Request, Object> payments =

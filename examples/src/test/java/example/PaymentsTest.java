@@ -49,7 +49,7 @@ class PaymentsTest {
             BlockingQueue<String> received = new LinkedBlockingQueue<>();
             CompletableFuture<Integer> hanging = new CompletableFuture<>();
             for (int member : cluster.members()) {
-                Payments.RELAY.start(cluster.node(member), "payments", (number, transfer) -> {
+                Payments.RELAY.trustingMembers().start(cluster.node(member), "payments", (number, transfer) -> {
                     if (number == 2 && hanging.complete(member)) {
                         new CountDownLatch(1).await();
                     }

@@ -8,13 +8,10 @@ import example.parts.Shipping.Order;
 import example.parts.Shipping.Parcel;
 import io.concordat.api.Node;
 import io.concordat.node.TestCluster;
-import io.concordat.node.internal.member.HostedNode;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +29,7 @@ class DifferingPartsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
-    void afterTheAdvisedSwitchOfRelaysALeaderWithAWrongStateLosesNoMessage(String protocol) throws Exception {
+    void aLeaderWithAWrongStateLosesNoMessage(String protocol) throws Exception {
         TestCluster.Builder members = protocol.equals("raft") ? TestCluster.raft(3) : TestCluster.pbft(4);
         members.allowDifferingStates()
                 .hostPerMember(
@@ -47,14 +44,8 @@ class DifferingPartsTest {
                         });
         try (TestCluster cluster = members.start()) {
             List<Node> nodes = cluster.members().stream().map(cluster::node).toList();
-            List<AutoCloseable> querying = nodes.stream()
-                    .map(node -> Shipping.QUERYING_RELAY.start(node, "shop", this::receive))
-                    .toList();
+            nodes.forEach(node -> Shipping.RELAY.trustingMembers().start(node, "shop", this::receive));
             ship(cluster, "a");
-            for (AutoCloseable relay : querying) {
-                relay.close();
-            }
-            nodes.forEach(node -> Shipping.RELAY.start(node, "shop", this::receive));
             ship(cluster, "b");
 
             int first = cluster.leader("shop");
@@ -79,45 +70,19 @@ class DifferingPartsTest {
     }
 
     @Test
-    void afterDifferedAtAComparisonFindsTheMessageThatTheQueryingRelayHasLost() throws Exception {
-        TestCluster.Builder members = TestCluster.raft(3)
-                .allowDifferingStates()
-                .hostPerMember(
-                        "shop",
-                        member -> () -> new Shipping() {
-                            @Override
-                            List<Parcel> pack(Order order) {
-                                return wrongMember.get() == member ? List.of(new Parcel("wrong")) : super.pack(order);
-                            }
+    void aSwitchToPbftIsRefusedUntilTheRelaysTrustTheMembers() throws Exception {
+        try (TestCluster cluster =
+                TestCluster.raft(4).host("shop", Shipping::new).start()) {
+            AutoCloseable undeclared = Shipping.RELAY.start(cluster.node(2), "shop", this::receive);
+            assertThatThrownBy(() -> cluster.set("protocol", "pbft")).hasMessageContaining("trustingMembers()");
 
-                            @Override
-                            Accepted accept(long number) {
-                                return new Accepted(wrongMember.compareAndSet(member, 0) ? -1 : number);
-                            }
-                        });
-        try (TestCluster cluster = members.start()) {
-            List<Node> nodes = cluster.members().stream().map(cluster::node).toList();
-            Map<Long, String> taken = new ConcurrentHashMap<>();
-            nodes.forEach(node -> Shipping.QUERYING_RELAY.start(
-                    node, "shop", (number, parcel) -> taken.putIfAbsent(number, parcel.id())));
-            // The relay races the comparison of the states, and nearly always wins the first round.
-            while (!taken.containsValue("wrong")) {
-                long next = taken.size() + 1L;
-                wrongMember.set(cluster.leader("shop"));
-                order(cluster, "id" + next);
-                eventually("a message arrives", () -> taken.containsKey(next));
-                for (Node node : nodes) {
-                    eventually("the outbox is empty", () -> isDrained(node));
-                }
-            }
-            eventually("the status shows differedAt", () -> nodes.stream()
-                    .anyMatch(node -> ((HostedNode) node).metrics().get("shop").getDifferedAt() > 0));
-
-            String id = "id" + taken.size();
-            var shop = cluster.group("shop", Shipping.CODEC).within(Duration.ofMinutes(2));
-            eventually("the group has the order whose number the wrong message took", () -> "wrong"
-                    .equals(taken.get(shop.call(new Order(id)).join().number())));
-            assertThat(taken).doesNotContainValue(id);
+            undeclared.close();
+            cluster.members()
+                    .forEach(member ->
+                            Shipping.RELAY.trustingMembers().start(cluster.node(member), "shop", this::receive));
+            cluster.set("protocol", "pbft");
+            ship(cluster, "a");
+            assertThat(received).containsExactly("1 a");
         }
     }
 

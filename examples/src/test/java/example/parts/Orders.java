@@ -27,8 +27,7 @@ class Orders extends TypedStateMachine<Orders.Request, Orders.Reply> {
     static final Codec.Pair<Request, Reply> CODEC = RecordCodec.pair(Request.class, Reply.class);
     static final Reply REUSED = new Reply(-1, Map.of());
     static final Reply DONE = new Reply(0, Map.of());
-    static final OutboxRelay<Request, Reply, String> RELAY =
-            new OutboxRelay<>(CODEC, new Unsent(), Reply::messages, Sent::new);
+    static final OutboxRelay<Request, Reply, String> RELAY = OutboxRelay.of(CODEC, "out", Codec.UTF8, Sent::new);
 
     sealed interface Request {}
 

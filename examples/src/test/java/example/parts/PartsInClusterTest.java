@@ -9,6 +9,7 @@ import example.parts.Orders.Request;
 import example.parts.Orders.Sent;
 import example.parts.Orders.Several;
 import example.parts.Orders.Unsent;
+import io.concordat.api.Codec;
 import io.concordat.api.DurableStore;
 import io.concordat.api.Group;
 import io.concordat.api.KeyedState;
@@ -173,7 +174,7 @@ class PartsInClusterTest {
     @Test
     void aMachineThatIgnoresTheAcknowledgementDoesNotFloodTheReceiver() {
         withMessages("unwired", 1);
-        LeaderTask task = new OutboxRelay<>(Orders.CODEC, new Unsent(), Reply::messages, through -> new Sent(0))
+        LeaderTask task = OutboxRelay.of(Orders.CODEC, "out", Codec.UTF8, through -> new Sent(0))
                 .task(cluster.node(1), "unwired", (number, message) -> received.add(number));
         assertThatThrownBy(() -> task.run(1)).hasMessageContaining("call StateOutbox.sent");
         assertThat(received).containsExactly(1L);

@@ -14,6 +14,7 @@ import example.parts.Mail.Unsent;
 import io.concordat.Concordat;
 import io.concordat.api.Command;
 import io.concordat.api.Group;
+import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
 import io.concordat.api.OutboxRelay;
 import io.concordat.api.Query;
@@ -40,6 +41,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
@@ -256,18 +258,39 @@ class PartyRelayTest {
     }
 
     @Test
-    void theLeadersRelaySaysOnceWhomItTrusts() {
+    void theLeadersRelayNeedsADeclaredTrustEvenInsideAnotherTask() {
+        Node node = cluster.node(2);
+
+        assertThatThrownBy(() -> Shipping.RELAY.start(node, "mail", (number, parcel) -> {}))
+                .hasMessageContainingAll("trustingMembers()", "startForParty");
+        assertThatThrownBy(() -> Shipping.RELAY
+                        .task(node, "mail", (number, parcel) -> {})
+                        .run(1))
+                .hasMessageContainingAll("trustingMembers()", "startForParty");
+    }
+
+    @Test
+    void aReceiverThatOutlastsItsTurnIsReported() throws Exception {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         Logger logger = (Logger) LoggerFactory.getLogger(OutboxRelay.class);
         log.start();
         logger.addAppender(log);
-        var relay = OutboxRelay.of(Shipping.CODEC, "out", Shipping.PARCELS, Shipping.Sent::new);
+        try (TestCluster alone = TestCluster.pbft(1).host("shop", Shipping::new).start()) {
+            alone.group("shop", Shipping.CODEC)
+                    .within(PATIENCE)
+                    .call(new Shipping.Order("a"))
+                    .get();
+            LeaderTask task = Shipping.RELAY.trustingMembers().task(alone.node(1), "shop", (number, parcel) -> {
+                assertThat(new CountDownLatch(1).await(600, TimeUnit.MILLISECONDS))
+                        .isFalse();
+                throw new InterruptedException();
+            });
 
-        relay.task(cluster.node(2), "mail", (number, parcel) -> {});
-        relay.task(cluster.node(2), "mail", (number, parcel) -> {});
-
-        logger.detachAppender(log);
-        assertThat(log.list).singleElement().asString().contains("trusts every member", "startForParty");
+            assertThatThrownBy(() -> task.run(1)).isInstanceOf(InterruptedException.class);
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list).singleElement().asString().contains("'out'", "pbft.rotation-exempt");
     }
 
     @Test

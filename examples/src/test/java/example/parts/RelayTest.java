@@ -100,12 +100,11 @@ class RelayTest {
         assertThat(sizes).startsWith(300).allMatch(size -> size >= 1 && size <= 300);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"ahead", "querying"})
-    void aFailedBatchStaysAndOnlyADeliveryResetsThePauses(String name) {
+    @Test
+    void aFailedBatchStaysAndOnlyADeliveryResetsThePauses() {
+        String name = "ahead";
         withMessages(name, 5);
-        var relay = name.equals("ahead") ? Shipping.RELAY : Shipping.QUERYING_RELAY;
-        LeaderTask task = relay.task(node, name, 2, batch -> {
+        LeaderTask task = Shipping.RELAY.task(node, name, 2, batch -> {
             if (batch.containsKey(4L)) {
                 throw new IOException("down");
             }

@@ -16,14 +16,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** Sends one message for each order, with the order's id. Both kinds of relay can read it. */
+/** Sends one message for each order, with the order's id. */
 @NullMarked
 class Shipping extends RecordMachine<Shipping.Request> {
     static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
     static final Codec<Parcel> PARCELS = RecordCodec.of(Parcel.class);
     static final OutboxRelay<Request, Object, Parcel> RELAY = OutboxRelay.of(CODEC, "out", PARCELS, Sent::new);
-    static final OutboxRelay<Request, Object, Parcel> QUERYING_RELAY =
-            new OutboxRelay<>(CODEC, new Unsent(), reply -> ((Waiting) reply).parcels(), Sent::new);
 
     sealed interface Request {}
 

@@ -36,8 +36,8 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
     public static final String WORLD = "world";
 
     /** Every member starts it. It delivers each booked transfer, with the number of its booking. */
-    public static final OutboxRelay<Request, Reply, Request.Transfer> RELAY = new OutboxRelay<>(
-            CODEC, new Request.Unsent(), reply -> ((Reply.Notices) reply).transfers(), Request.Sent::new);
+    public static final OutboxRelay<Request, Reply, Request.Transfer> RELAY =
+            OutboxRelay.of(CODEC, "notices", RecordCodec.of(Request.Transfer.class), Request.Sent::new);
 
     /** What can be asked. */
     public sealed interface Request {
@@ -188,7 +188,7 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
         try (TestCluster cluster = members.host("payments", Payments::new).start()) {
             Inbox inbox = new Inbox();
             for (int member : cluster.members()) {
-                RELAY.start(cluster.node(member), "payments", inbox::receive);
+                RELAY.trustingMembers().start(cluster.node(member), "payments", inbox::receive);
             }
             // One patient call, and no loop: it retries by itself while the group has no leader.
             TypedGroup<Request, Reply> payments =

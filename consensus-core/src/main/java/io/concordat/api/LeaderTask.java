@@ -1,5 +1,7 @@
 package io.concordat.api;
 
+import java.util.Objects;
+
 /**
  * Work that only the leader of a group does: see {@link Node#whileLeading}.
  *
@@ -18,4 +20,39 @@ public interface LeaderTask {
      *     from this task. Two tasks of one leader may have different fences
      */
     void run(long fence) throws Exception;
+
+    /**
+     * Whether a run continues the work of an interrupted one, even that of another member. Under PBFT, the primaries
+     * take turns of a few seconds, in which a task that always starts from the beginning might never finish. So a node
+     * refuses such a task, unless {@code pbft.rotation-exempt} lists its group.
+     */
+    default boolean canResume() {
+        return false;
+    }
+
+    /** Whether one Byzantine member could make the task's effects wrong. A node refuses such a task under PBFT. */
+    default boolean needsHonestMembers() {
+        return false;
+    }
+
+    /** Declares that {@code task} {@linkplain #canResume can resume}. */
+    static LeaderTask resumable(LeaderTask task) {
+        Objects.requireNonNull(task, "task");
+        return new LeaderTask() {
+            @Override
+            public void run(long fence) throws Exception {
+                task.run(fence);
+            }
+
+            @Override
+            public boolean canResume() {
+                return true;
+            }
+
+            @Override
+            public boolean needsHonestMembers() {
+                return task.needsHonestMembers();
+            }
+        };
+    }
 }

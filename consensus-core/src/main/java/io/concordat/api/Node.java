@@ -61,9 +61,12 @@ public interface Node extends AutoCloseable {
      * after a pause. Two runs on one member never overlap. A run may overlap with one on the next leader, until this
      * member has noticed the loss and the task has obeyed its interrupt, so guard its effects with the fence.
      *
+     * <p>A group whose primaries take turns needs a task that {@linkplain LeaderTask#resumable can resume}. While
+     * another task is registered, this member refuses each change that would make its group rotate.
+     *
      * @return a handle; closing it, or the node, interrupts the task and waits up to five seconds for it
      * @throws IllegalArgumentException as {@link #group} does
-     * @throws IllegalStateException if the node is closed
+     * @throws IllegalStateException if the node is closed, or if the task lacks a declaration that the group needs
      * @throws UnsupportedOperationException for a node that this library did not make
      */
     default AutoCloseable whileLeading(String group, LeaderTask task) {
@@ -81,8 +84,14 @@ public interface Node extends AutoCloseable {
      *
      * @param tasks gets the name of the group before each run, on the thread of that run
      * @throws IllegalArgumentException if this node does not host the type
+     * @throws IllegalStateException if the groups rotate, which needs {@link #whileLeadingEachResumable}
      */
     default AutoCloseable whileLeadingEach(String type, Function<String, LeaderTask> tasks) {
+        throw new UnsupportedOperationException(getClass().getName() + " runs no tasks");
+    }
+
+    /** As {@link #whileLeadingEach}, and declares that all these tasks {@linkplain LeaderTask#canResume can resume}. */
+    default AutoCloseable whileLeadingEachResumable(String type, Function<String, LeaderTask> tasks) {
         throw new UnsupportedOperationException(getClass().getName() + " runs no tasks");
     }
 

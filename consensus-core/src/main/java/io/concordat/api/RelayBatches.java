@@ -1,6 +1,7 @@
 package io.concordat.api;
 
 import io.concordat.runtime.internal.FailedAfterProgress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -13,6 +14,7 @@ final class RelayBatches<M> {
     private final Target<M> receiver;
     private final RelayAcknowledgements acknowledgements;
     private final List<Message<M>> batch = new ArrayList<>();
+    private Duration waited = Duration.ZERO;
 
     /** The program's receiver. Naming its public type here would put all files of the relays into one cycle. */
     interface Target<M> {
@@ -34,12 +36,18 @@ final class RelayBatches<M> {
         }
     }
 
+    /** How long the last call of the receiver has taken, however it ended. */
+    Duration waited() {
+        return waited;
+    }
+
     void flush() throws InterruptedException, ExecutionException {
         if (batch.isEmpty()) {
             return;
         }
         SortedMap<Long, M> messages = new TreeMap<>();
         batch.forEach(each -> messages.put(each.number, each.value));
+        long began = System.nanoTime();
         try {
             receiver.send(messages);
         } catch (InterruptedException e) {
@@ -48,6 +56,8 @@ final class RelayBatches<M> {
             String why =
                     "the outbox's receiver has failed at message " + batch.get(0).number + ", so later messages wait";
             throw acknowledgements.delivered() > 0 ? new FailedAfterProgress(why, e) : new ExecutionException(why, e);
+        } finally {
+            waited = Duration.ofNanos(System.nanoTime() - began);
         }
         // A receiver that was interrupted may have given up without an exception.
         if (Thread.interrupted()) {

@@ -49,6 +49,7 @@ class WhileLeadingTest {
     void aTaskOutlastsChangesAndMovesToTheNextLeaderWithAllCommands(String protocol) throws Exception {
         TestCluster.Builder builder = protocol.equals("raft") ? TestCluster.raft(3) : TestCluster.pbft(4);
         try (TestCluster cluster = builder.set("leader.move-after", "0s")
+                .set("pbft.rotation-exempt", "tally,acme")
                 .host("tally", Tally::new)
                 .hostType("tenant", name -> new Tally())
                 .start()) {

@@ -69,8 +69,9 @@ final class Branches {
     }
 
     void startRelays(Node node) {
-        Bank.RELAY.start(node, BANK, BATCH, bank::receiveFromLeader);
-        node.whileLeadingEach(TYPE, name -> Bank.RELAY.task(node, name, BATCH, named(name)::receiveFromLeader));
+        Bank.RELAY.trustingMembers().start(node, BANK, BATCH, bank::receiveFromLeader);
+        node.whileLeadingEachResumable(
+                TYPE, name -> Bank.RELAY.trustingMembers().task(node, name, BATCH, named(name)::receiveFromLeader));
     }
 
     /** The receivers hang until so many steps have ended. */

@@ -52,7 +52,7 @@ public final class RelayLoad {
                         .host(GROUP, Concordat.onDisk(Payments::new))
                         .start();
                 nodes.add(node);
-                Payments.RELAY.start(node, GROUP, load.failing ? 1 : 500, load::receive);
+                Payments.RELAY.trustingMembers().start(node, GROUP, load.failing ? 1 : 500, load::receive);
             }
             Node first = nodes.get(0);
             first.group(GROUP, Payments.CODEC)

@@ -17,8 +17,9 @@ import java.util.Map;
 /** Accepts each parcel once, and announces it in an outbox. The stored samples were written with this machine. */
 final class Parcels extends TypedStateMachine<Parcels.Request, Parcels.Reply> {
     static final Codec.Pair<Request, Reply> CODEC = RecordCodec.pair(Request.class, Reply.class);
-    static final OutboxRelay<Request, Reply, Ship> RELAY =
-            new OutboxRelay<>(CODEC, new Unsent(), reply -> ((Messages) reply).byNumber(), Sent::new);
+    static final OutboxRelay<Request, Reply, Ship> RELAY = OutboxRelay.of(
+                    CODEC, "shipping", RecordCodec.of(Ship.class), Sent::new)
+            .trustingMembers();
 
     public sealed interface Request {}
 

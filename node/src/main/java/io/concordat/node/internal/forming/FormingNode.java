@@ -192,6 +192,11 @@ public final class FormingNode implements Node, StartingNode {
     }
 
     @Override
+    public AutoCloseable whileLeadingEachResumable(String type, Function<String, LeaderTask> tasks) {
+        return await().whileLeadingEachResumable(type, tasks);
+    }
+
+    @Override
     public AutoCloseable listen(String group, long afterIndex, Changes.Listener listener) {
         return await().listen(group, afterIndex, listener);
     }

@@ -74,6 +74,7 @@ public abstract class HostedNode implements Node, MemberIdentity {
         this.usage = epochs.usage;
         this.meters = new MeterBindings(setup, host, usage, epochs.gauges());
         this.jobs = new LeaderJobs(host, this::configuration);
+        epochs.checkChangesWith(jobs::checkChange);
     }
 
     /** Call it after an epoch was learned or entered. */
@@ -228,11 +229,20 @@ public abstract class HostedNode implements Node, MemberIdentity {
 
     @Override
     public AutoCloseable whileLeadingEach(String type, Function<String, LeaderTask> tasks) {
+        return whileLeadingEach(type, tasks, false);
+    }
+
+    @Override
+    public AutoCloseable whileLeadingEachResumable(String type, Function<String, LeaderTask> tasks) {
+        return whileLeadingEach(type, tasks, true);
+    }
+
+    private AutoCloseable whileLeadingEach(String type, Function<String, LeaderTask> tasks, boolean resumable) {
         Objects.requireNonNull(tasks, "tasks");
         if (!types.contains(Objects.requireNonNull(type, "type"))) {
             throw new IllegalArgumentException("this node hosts no type '" + type + "'; it hosts " + types);
         }
-        return jobs.ofType(type, tasks);
+        return jobs.ofType(type, tasks, resumable);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.concordat.api.LeaderTask;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.engine.ReplicaHost;
+import io.concordat.files.ConfigRefused;
 import io.concordat.runtime.internal.Uninterruptibly;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +50,9 @@ public final class LeaderJobs implements AutoCloseable {
         final Function<String, LeaderTask> tasks;
         final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
+        /** The tasks of a type show only when they are made whether they need honest members. */
+        volatile TaskTerms terms;
+
         /**
          * By the names of their groups. The job of a removed group stays until its task has returned, so that a close
          * waits for it, and so does the task of a new group with that name.
@@ -58,10 +62,22 @@ public final class LeaderJobs implements AutoCloseable {
         Order(
                 BiPredicate<Configuration, GroupDefinition> concerns,
                 Predicate<Configuration> obsolete,
-                Function<String, LeaderTask> tasks) {
+                Function<String, LeaderTask> tasks,
+                TaskTerms terms) {
+            this.terms = terms;
             this.concerns = concerns;
             this.obsolete = obsolete;
             this.tasks = tasks;
+        }
+
+        @Nullable
+        String violation(Configuration configuration) {
+            return terms.violation(
+                    configuration,
+                    configuration.groups().stream()
+                            .filter(group -> concerns.test(configuration, group))
+                            .map(GroupDefinition::name)
+                            .toList());
         }
     }
 
@@ -71,23 +87,47 @@ public final class LeaderJobs implements AutoCloseable {
     }
 
     AutoCloseable ofGroup(int number, LeaderTask task) {
-        return add(
-                new Order((present, each) -> each.id() == number, present -> present.hasRemoved(number), name -> task));
+        TaskTerms terms = new TaskTerms(null, task.canResume(), task.needsHonestMembers());
+        return add(new Order(
+                (present, each) -> each.id() == number, present -> present.hasRemoved(number), name -> task, terms));
     }
 
     /** {@code tasks} is the program's code, so it is called on the thread of each run. */
-    AutoCloseable ofType(String type, Function<String, LeaderTask> tasks) {
-        return add(
-                new Order((present, each) -> present.typeOf(each).equals(Optional.of(type)), present -> false, tasks));
+    AutoCloseable ofType(String type, Function<String, LeaderTask> tasks, boolean resumable) {
+        return add(new Order(
+                (present, each) -> present.typeOf(each).equals(Optional.of(type)),
+                present -> false,
+                tasks,
+                new TaskTerms(type, resumable, false)));
     }
 
     private synchronized AutoCloseable add(Order order) {
         if (closed) {
             throw new IllegalStateException("the node is closed");
         }
+        refuse(order.violation(configuration.get()));
         orders.add(order);
         followGroups();
         return () -> end(List.of(order));
+    }
+
+    private static void refuse(@Nullable String violation) {
+        if (violation != null) {
+            throw new IllegalStateException(violation);
+        }
+    }
+
+    /**
+     * Throws {@link ConfigRefused} if {@code next} would stop a task that can run now. A task that cannot run already
+     * holds up no change.
+     */
+    synchronized void checkChange(Configuration next) {
+        for (Order order : orders) {
+            String violation = order.violation(next);
+            if (violation != null && order.violation(configuration.get()) == null) {
+                throw ConfigRefused.usage(violation, "");
+            }
+        }
     }
 
     /** Call it when groups may have come or gone. */
@@ -113,12 +153,24 @@ public final class LeaderJobs implements AutoCloseable {
                 group.name(),
                 fence -> {
                     led.set(group);
-                    order.tasks.apply(group.name()).run(fence);
+                    taskOf(order, group).run(fence);
                 },
                 order.loader,
                 hostOf(group.id()));
         job.start();
         return job;
+    }
+
+    /** A change can be made without this member's consent. The task then fails, which the log and a metric show. */
+    private LeaderTask taskOf(Order order, GroupDefinition group) {
+        LeaderTask task = order.tasks.apply(group.name());
+        TaskTerms terms = order.terms;
+        if (task.needsHonestMembers()) {
+            terms = new TaskTerms(terms.type(), terms.canResume(), true);
+            order.terms = terms;
+        }
+        refuse(terms.violation(configuration.get(), List.of(group.name())));
+        return task;
     }
 
     /** Whether this thread runs the task of a group that had {@code name} before the group {@code number}. */

@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,6 +74,7 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     private volatile long spareHeap;
     private volatile Settings measured = Settings.NONE;
     private volatile Runnable onChange = () -> {};
+    private volatile Consumer<Configuration> programCheck = next -> {};
     private @Nullable Executor background;
     private volatile long doubtedEpoch;
     private long storedEpoch;
@@ -270,11 +272,17 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
             }
             ConfigKeys.checkNewLimits(newest().settings(), next.settings());
             checkHere(next);
+            programCheck.accept(next);
             long heap = Runtime.getRuntime().maxMemory();
             ConfigRefused.planned(() -> MemoryPlan.ofCommands(newest().settings(), next.settings(), heap));
         } catch (ConfigRefused e) {
             throw HostedNode.refused(e);
         }
+    }
+
+    /** {@code check} throws {@link ConfigRefused} for a configuration that the node's program has not prepared for. */
+    final void checkChangesWith(Consumer<Configuration> check) {
+        programCheck = check;
     }
 
     /** The metrics that only this kind of node has. */

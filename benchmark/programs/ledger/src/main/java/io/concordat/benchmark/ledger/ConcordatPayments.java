@@ -32,7 +32,7 @@ public final class ConcordatPayments implements Bank {
         PaymentsLoad.serve(() -> {
             Node node = ConcordatLedger.start(arguments, List.of(GROUP), Concordat.onDisk(Payments::new));
             Inbox inbox = new Inbox(Path.of(arguments[0]).resolveSibling("inbox"));
-            var unused = Payments.RELAY.start(node, GROUP, MESSAGES_PER_DELIVERY, inbox::receive);
+            var unused = Payments.RELAY.trustingMembers().start(node, GROUP, MESSAGES_PER_DELIVERY, inbox::receive);
             return new ConcordatPayments(node, inbox);
         });
     }
