@@ -11,7 +11,8 @@ program_classpath
 spare_few_cores
 ROUNDS=$(scaled 4 1)
 BASE=$(free_base_port)
-"$CONCORDAT" init "$WORK/c" --protocol pbft --base-port "$BASE" --group books --set http.enabled=true > /dev/null || exit 1
+"$CONCORDAT" init "$WORK/c" --protocol pbft --base-port "$BASE" --group books --set http.enabled=true \
+  --set pbft.rotation-interval=off > /dev/null || exit 1
 compile_driver reports.ReportLoad
 LOAD=("${DRIVER[@]}")
 compile_driver reports.Books

@@ -1,4 +1,5 @@
 # One fault under load on a busy machine, with default settings; sourced after lib.sh.
+# Only rotation is off, so that each change of view shows a suspicion.
 # After a warm-up the members share the cores in CPUS: by default one, so that a fast machine is a busy one.
 # Times follow the speed of that core, so they are reported and not judged.
 # PROTOCOLS (raft pbft) chooses the runs. Under Raft a term counts as a view. Each run leaves a timeline with a line for each second.
@@ -18,7 +19,7 @@ run_case() {
   names=$(seq -f 'g%g' -s , 1 "$1")
   mkdir "$STATE/$PROTOCOL"
   "$CONCORDAT" init "$dir" --protocol "$PROTOCOL" --base-port "$(free_base_port)" --set jvm.heap=1GiB \
-    ${names:+--set "groups=$names"} > /dev/null || exit 1
+    --set pbft.rotation-interval=off ${names:+--set "groups=$names"} > /dev/null || exit 1
   timeout 400 java -Xlog:disable -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g -Djava.io.tmpdir="$WORK" \
     ${ARCHIVE:+"-XX:SharedArchiveFile=$ARCHIVE"} ${CONCORDAT_JAVA_OPTIONS:-} "${DRIVER[@]}" \
     "$ROW" "$dir" "$1" "$SCALE" "$STATE/$PROTOCOL" "$CPUS" > "$STATE/$PROTOCOL.json" 2> "$STATE/$PROTOCOL/timeline" &

@@ -214,6 +214,7 @@ public final class LargeState {
         Map<String, String> settings = Map.of(
                 "groups", "values",
                 "jvm.heap", "3072MiB",
+                "pbft.rotation-interval", "off",
                 "limits.state-bytes", "1200MiB",
                 "limits.state-bytes-per-client", "1200MiB");
         new ClusterInit(directory, protocol, members, List.of("127.0.0.1"), port, settings, false).write();

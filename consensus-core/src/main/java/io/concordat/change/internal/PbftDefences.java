@@ -71,8 +71,9 @@ public final class PbftDefences {
         return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
     }
 
+    /** YAML, as in a Spring application, reads an unquoted off as false. */
     public static boolean isOff(String key, String value) {
-        return KEYS.contains(key) && value.strip().equalsIgnoreCase(OFF);
+        return KEYS.contains(key) && value.strip().matches("(?i)off|false");
     }
 
     /** Whether {@code key}, one of {@link #KEYS}, has a value other than {@link #OFF}. */
