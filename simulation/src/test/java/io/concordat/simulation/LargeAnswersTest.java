@@ -172,7 +172,7 @@ class LargeAnswersTest {
         keepAsking("query", 12, 50_000);
         pass(80_000);
 
-        assertThat(partOfLinkDuring(30)).isGreaterThan(0.8);
+        assertThat(partOfLinkDuring(60)).isGreaterThan(0.8);
     }
 
     /** One answer for each client takes 14 s. */
@@ -306,6 +306,8 @@ class LargeAnswersTest {
         plan.workload = Workload.of(Sizes::new, random -> Bytes.EMPTY, random -> Bytes.EMPTY);
         plan.settings = Settings.of(Map.of(
                 "raft.lease", "false",
+                // Changes of view would take their own part of the links.
+                "pbft.rotation-interval", "off",
                 "snapshot.every-commands", "200000",
                 "snapshot.trailing-log", "256MiB",
                 "pbft.checkpoint-interval", "64"));
