@@ -205,7 +205,7 @@ final class ManualPrograms {
                 URL[] classes = {Path.of(args[i]).toUri().toURL()};
                 ClassLoader loader = new URLClassLoader(classes);
                 Thread.currentThread().setContextClassLoader(loader);
-                for (String name : args[i + 1].split(",")) {
+                for (String name : args[i + 1].split(",", -1)) {
                     long began = System.nanoTime();
                     run(loader.loadClass(name));
                     System.out.println("== " + name + " took " + (System.nanoTime() - began) / 1_000_000 + " ms");

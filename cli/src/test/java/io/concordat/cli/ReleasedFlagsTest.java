@@ -17,7 +17,9 @@ class ReleasedFlagsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9", "0.10", "0.11", "0.12", "0.13"})
+            strings = {
+                "0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9", "0.10", "0.11", "0.12", "0.13", "0.14"
+            })
     void everyReleasedCommandAndFlagStillExists(String release) throws IOException {
         assertThat(Files.readAllLines(Path.of("src/test/resources/released", release, "flags.txt")))
                 .isNotEmpty()
@@ -25,7 +27,7 @@ class ReleasedFlagsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9", "0.10", "0.11", "0.12", "0.13"})
+    @ValueSource(strings = {"0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9", "0.10", "0.11", "0.12", "0.13", "0.14"})
     void everyReleasedSettingStillExists(String release) throws IOException {
         assertThat(ConfigKeys.all())
                 .map(ConfigKey::name)

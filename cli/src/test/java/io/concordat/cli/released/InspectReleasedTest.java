@@ -79,7 +79,9 @@ class InspectReleasedTest {
         assertThat(all.out().contains("\"map\":\"etcd/history\",\"key\":\"k44\""))
                 .as("the keys of etcd, which the samples from 0.7 on lack")
                 .isEqualTo(Sample.release(name) < 7);
-        assertThat(all.err()).contains("durable store are not shown");
+        assertThat(all.err().contains("durable store are not shown"))
+                .as("the store of the diary, which the samples from 0.14 on lack")
+                .isEqualTo(Sample.release(name) < 14);
         assertThat(inspect("state", backup, "--group main --at 2").exits(2).err())
                 .contains("only at index");
     }

@@ -126,7 +126,7 @@ final class Sample implements AutoCloseable {
     }
 
     boolean hasParties() {
-        return release(name) >= 13;
+        return release(name) == 13;
     }
 
     boolean hasEtcdUsers() {
@@ -177,6 +177,9 @@ final class Sample implements AutoCloseable {
     private NodeBuilder withStores(NodeBuilder builder, Path home) throws IOException {
         if (!hasDiary()) {
             return builder;
+        }
+        if (release(name) == 14) {
+            return builder.host("lots", Lots::new).host("stored-lots", Concordat.onDisk(Lots::new));
         }
         if (hasVisitors()) {
             RocksDbStore visitors = new RocksDbStore(home.resolveSibling(home.getFileName() + "-visitors"));

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data of releases from 0.10 on keeps its request ids and its waiting messages, in the heap and in a store. */
+/** Data of releases 0.10 to 0.13 keeps its request ids and its waiting messages, in the heap and in a store. */
 @Tag("slow")
 class StoredIdsAndOutboxTest {
     private static final long LAST_SENT = 10;
@@ -48,15 +48,9 @@ class StoredIdsAndOutboxTest {
                 "0.11/raft-stopped",
                 "0.11/pbft-killed",
                 "0.12/raft-stopped",
-                "0.12/pbft-killed"
+                "0.12/pbft-killed",
+                "0.13/pbft-killed"
             })
-    void aClusterOfAnEarlierReleaseAnswersRepeatsAndDeliversToo(String name) throws Exception {
-        aClusterAnswersRepeatsAndDeliversWhatWasWaiting(name);
-    }
-
-    @Tag("smoke")
-    @ParameterizedTest
-    @ValueSource(strings = "0.13/pbft-killed")
     void aClusterAnswersRepeatsAndDeliversWhatWasWaiting(String name) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.acceptCopies();
@@ -66,7 +60,6 @@ class StoredIdsAndOutboxTest {
         }
     }
 
-    @Tag("smoke")
     @Test
     void aVoterThatHasMissedChangesExecutesTheEpochsThatTheOthersHaveKept() throws Exception {
         try (Sample sample = new Sample("0.13/raft-stopped", directory)) {
