@@ -1,5 +1,6 @@
 package io.concordat.cli;
 
+import static io.concordat.cli.Eventually.eventually;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,10 +15,15 @@ import io.concordat.api.Node;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.node.NodeMetrics;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.OwnedThreads;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +122,21 @@ class ForgedLinesTest {
         assertEscaped(String.join("", printed));
     }
 
+    @Test
+    void inTheNameOfAMetric() throws Exception {
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        try (Node node = Concordat.inMemory().host("g", Parser::new).start()) {
+            new NodeMetrics(node).bindTo(registry);
+
+            eventually(
+                    "the gauge",
+                    () -> registry.find("concordat.machine")
+                                    .tag("figure", ESCAPED)
+                                    .gauge()
+                            != null);
+        }
+    }
+
     /** Here the code has changed, so that the command stops the machine. */
     @Test
     void inTheErrorOfAnInspection(@TempDir Path home) throws Exception {
@@ -154,6 +175,11 @@ class ForgedLinesTest {
         @Override
         public Bytes query(Query query) {
             return Bytes.EMPTY;
+        }
+
+        @Override
+        public SortedMap<String, Long> metrics() {
+            return new TreeMap<>(Map.of(TEXT, 1L));
         }
     }
 }

@@ -40,6 +40,7 @@ import io.concordat.node.internal.restore.SuccessorCluster;
 import io.concordat.node.internal.restore.SuccessorDirectory;
 import io.concordat.node.internal.restore.UnfinishedRestore;
 import io.concordat.remote.Backup;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -51,7 +52,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes the directory of a new cluster from a backup.
@@ -75,7 +75,7 @@ public final class ClusterRestore {
     private @Nullable Integer nodes;
     private @Nullable Path secret;
     private long leastFloor;
-    private Consumer<String> warnings = LoggerFactory.getLogger(ClusterRestore.class)::warn;
+    private Consumer<String> warnings = Logs.of(ClusterRestore.class)::warn;
     private Clock clock = Clock.systemUTC();
 
     private ClusterRestore(Path file) {

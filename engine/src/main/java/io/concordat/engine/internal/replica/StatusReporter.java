@@ -15,6 +15,7 @@ import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.protocol.Protocol;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.internal.CertificateFacts;
+import io.concordat.runtime.internal.ControlCharacters;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.wire.ClientWire.StatusReply;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -214,7 +216,14 @@ final class StatusReporter {
                 .setReadyKnown(true)
                 .setRelease(Release.NUMBER)
                 .setChanges(context.changes())
-                .putAllMachine(applier.gauges.metrics())
+                .putAllMachine(withEscapedNames(applier.gauges.metrics()))
                 .putAllWire(context.setup().facts().wire());
+    }
+
+    /** A name may hold a client's text, and exporters of metrics let most control characters through. */
+    private static Map<String, Long> withEscapedNames(Map<String, Long> metrics) {
+        Map<String, Long> escaped = new TreeMap<>();
+        metrics.forEach((name, value) -> escaped.put(ControlCharacters.escape(name), value));
+        return escaped;
     }
 }

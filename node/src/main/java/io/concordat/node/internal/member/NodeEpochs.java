@@ -35,6 +35,7 @@ import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.meters.NodeGauge;
 import io.concordat.remote.Protocols;
 import io.concordat.runtime.internal.DescriptorBudget;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.storage.RocksDisk;
 import io.concordat.storage.internal.store.StoreDirectory;
 import java.io.IOException;
@@ -49,11 +50,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Gives the engine the parts of a node for each epoch, and keeps its keys and its history. Thread-safe. */
 public abstract class NodeEpochs implements EpochHost, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeEpochs.class);
+    private static final Logger LOG = Logs.of(NodeEpochs.class);
     private static final String ELECTION_TIMEOUT = "raft.election-timeout";
     /** The syncs and signatures of an election do not get cheaper. */
     private static final int MOST_TURNS_FACTOR = 4;
