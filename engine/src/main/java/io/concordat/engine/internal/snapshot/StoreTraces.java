@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -178,7 +179,7 @@ public final class StoreTraces {
         }
     }
 
-    private static Set<String> newest(TreeSet<String> names) {
+    private static Set<String> newest(NavigableSet<String> names) {
         while (names.size() > MOST_REMEMBERED) {
             names.pollFirst();
         }

@@ -173,8 +173,9 @@ class FormingTest {
                 ClusterSecret.read(secret("other", "fedcba9876543210fedcba9876543210")),
                 Ed25519Key.generate(new SecureRandom()),
                 null)) {
-            assertThatThrownBy(() -> stranger.ask(new InetSocketAddress("127.0.0.1", port), forged.encode())
-                            .join())
+            assertThatThrownBy(
+                            () -> stranger.ask(InetSocketAddress.createUnresolved("127.0.0.1", port), forged.encode())
+                                    .join())
                     .hasMessageContaining("the secrets differ");
         }
         assertThat(submit("a")).isEqualTo("2");
