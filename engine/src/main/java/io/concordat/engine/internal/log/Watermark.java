@@ -34,7 +34,8 @@ import java.util.List;
  * @param epoch to which hard state and tail belong. Terms begin at 0 in each, so the epoch is compared first
  * @param noticedBy the incarnation that found the latest sign of the state loss. It stands for this disk in READY, so
  *     that the statement outlives a restart. 0 without a loss, and from releases before 0.4, which ignore it
- * @param lastFileId as {@code fileId}, but kept at a clean stop. 0 from releases before 0.15, which ignore it
+ * @param lastFileId as {@code fileId}, but kept at a clean stop. 0 before the first start, so that a restore can move
+ *     its files into place, and from releases before 0.15, which ignore it
  */
 public record Watermark(
         Owner owner,

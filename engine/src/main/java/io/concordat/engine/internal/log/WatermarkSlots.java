@@ -165,7 +165,7 @@ final class WatermarkSlots {
 
     /** Whether these slots are a copy, even one that was made after a clean stop. */
     boolean isCopy() {
-        return copiedWhileRunning() || (found != null && isOfAnotherFile(found.lastFileId()));
+        return found != null && isOfAnotherFile(found.lastFileId());
     }
 
     private boolean isOfAnotherFile(long id) {
@@ -254,7 +254,7 @@ final class WatermarkSlots {
                 List.copyOf(peers.values()),
                 epoch,
                 stateLost ? noticedBy : 0,
-                file.fileId());
+                starts.boot() == 0 ? 0 : file.fileId());
         try {
             file.write(nextSlot, next.encode());
         } catch (IOException e) {
