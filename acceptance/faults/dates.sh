@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Shows: a tender keeps its closing date through an outage and a primary's wrong clock, and an order keeps its createdAt; needs `faketime`
+# Shows: a tender keeps its closing date through an outage and a leader's wrong clock, and an order keeps its createdAt; needs `faketime`
 # Scale: 1
 #
-# Under PBFT, four processes run the example Tender with a tolerance of 5 s. Under Raft, three run a machine with request ids.
+# Four PBFT processes, and then three of Raft, run the example Tender with no settings. Three more run a machine with request ids.
 # The library of faketime (Debian: apt-get install faketime) sets the wall clock of one process at a time. SCALE has no effect.
 . "$(dirname "$0")/../lib/lib.sh"
 . "$ROOT/acceptance/lib/changes.sh"
@@ -11,7 +11,6 @@ needs faketime curl
 spare_few_cores
 program_classpath
 FAKETIME_LIBRARY=$(faketime -m -f +0 printenv LD_PRELOAD)
-COMPANIES=(a b c d)
 
 # start NAME ARGUMENT...: runs $DRIVER on the clock that set_clock sets
 start() {
@@ -47,36 +46,58 @@ stamped_in_time() {
 }
 start_companies() { for company in "${COMPANIES[@]}"; do start "$company" run "$DIR" "$company"; done; }
 
-DIR=$WORK/tender BASE=$(free_base_port)
-compile_driver faults.TenderMember
-java "${DRIVER[@]}" found "$DIR" "$BASE" 2> "$STATE/founding.log" || exit 1
-start_companies
-for company in a b; do ask "$company" "bid none 1" > /dev/null || exit 1; done
-CLOSE=$(($(date +%s) + 20))
-expect "a lot is opened" stamped_in_time a "open steel $CLOSE"
-expect "a bid before the closing date is accepted" stamped_in_time b "bid steel 100"
-kill_programs "${COMPANIES[@]}"
-expect "all members are killed before the closing date" test "$(date +%s)" -lt "$CLOSE"
-until [ "$(date +%s)" -gt "$CLOSE" ]; do sleep 1; done
-start_companies
-expect "a late bid is refused" test "$(ask c "bid steel 90")" = "Late[]"
-for company in "${COMPANIES[@]}"; do
-  expect "company $company gets its notice" soon grep -qx "notice steel goes to b" "$STATE/$company.out"
-done
+# bid_at_wrong_clock LOT PRICE: bids while the member with the wrong clock leads
+bid_at_wrong_clock() { soon leader tender "$WRONG_NODE" && stamped_in_time "${COMPANIES[$2 % ${#COMPANIES[@]}]}" "bid $1 $2"; }
 
-ask a "open copper $((CLOSE + 86400))" > /dev/null
-soon leader tender 1 2 3 4 || exit 1
-WRONG=${COMPANIES[LEADER - 1]} PRIMARY=$LEADER
-set_clock "$WRONG" -1h
-sleep 3
-for price in $(seq 12); do
-  expect "bid $price is stamped within the tolerance" stamped_in_time "${COMPANIES[price % 4]}" "bid copper $price"
-done
-expect "a backup names the wrong clock" soon grep -q "The clock of node $PRIMARY seems wrong" "$STATE"/[abcd].log
-expect "the former primary blames its own" soon grep -q "This node's clock seems wrong" "$STATE/$WRONG.log"
-expect "its gauge shows the hour" soon has_offset "$PRIMARY" 3600
-expect "no other member blames its own" test "$(grep -l "This node's clock seems wrong" "$STATE"/[abcd].log)" = "$STATE/$WRONG.log"
-kill_programs "${COMPANIES[@]}"
+# tender PROTOCOL COMPANY...
+tender() {
+  COMPANIES=("${@:2}")
+  DIR=$WORK/tender-$1 BASE=$(free_base_port)
+  java "${DRIVER[@]}" found "$DIR" "$BASE" "$1" 2> "$STATE/founding.log" || exit 1
+  start_companies
+  for company in a b; do ask "$company" "bid none 1" > /dev/null || exit 1; done
+  CLOSE=$(($(date +%s) + 20))
+  expect "$1: a lot is opened" stamped_in_time a "open steel $CLOSE"
+  expect "a bid before the closing date is accepted" stamped_in_time b "bid steel 100"
+  kill_programs "${COMPANIES[@]}"
+  expect "all members are killed before the closing date" test "$(date +%s)" -lt "$CLOSE"
+  until [ "$(date +%s)" -gt "$CLOSE" ]; do sleep 1; done
+  start_companies
+  expect "a late bid is refused" test "$(ask c "bid steel 90")" = "Late[]"
+  for company in "${COMPANIES[@]}"; do
+    expect "company $company gets its notice" soon grep -qx "notice steel goes to b" "$STATE/$company.out"
+  done
+
+  ask a "open copper $((CLOSE + 86400))" > /dev/null
+  soon leader tender $(seq ${#COMPANIES[@]}) || exit 1
+  WRONG=${COMPANIES[LEADER - 1]} WRONG_NODE=$LEADER
+  set_clock "$WRONG" +365d
+  expect "the leader's gauge shows that its clock is a year ahead" soon has_offset "$WRONG_NODE" -31536000
+  # Date timers look at the date every five seconds.
+  for price in $(seq 8); do
+    expect "bid $price gets the right date" bid_at_wrong_clock copper "$price"
+    sleep 1
+  done
+  expect "no lot closes early" test -z "$(grep -l "notice copper" "$STATE"/[abcd].out)"
+
+  set_clock "$WRONG" -2h
+  expect "its gauge shows that it is two hours behind" soon has_offset "$WRONG_NODE" 7200
+  CLOSE=$(($(date +%s) + 15))
+  expect "another lot is opened" stamped_in_time a "open zinc $CLOSE"
+  expect "a timely bid is accepted" stamped_in_time b "bid zinc 100"
+  until [ "$(date +%s)" -gt "$CLOSE" ]; do sleep 1; done
+  soon leader tender "$WRONG_NODE"
+  expect "a late bid is refused" test "$(ask c "bid zinc 1")" = "Late[]"
+  expect "the timely bid wins" soon grep -qx "notice zinc goes to b" "$STATE/a.out"
+  expect "writes go on" bid_at_wrong_clock copper 9
+  expect "only that member blames its clock" test "$(grep -l "This node's clock is" "$STATE"/[abcd].log)" = "$STATE/$WRONG.log"
+  kill_programs "${COMPANIES[@]}"
+  rm "$STATE"/[abcd].log "$STATE"/[abcd].out
+}
+
+compile_driver faults.TenderMember
+tender pbft a b c d
+tender raft a b c
 
 order() {
   "$CONCORDAT" call "$1" "{\"id\":\"$2\"}" --classpath "$WORK/classes" --machine "orders=${DRIVER[2]}" --cluster "$DIR" --timeout 1m -o json \
@@ -92,12 +113,6 @@ CREATED=$(order Place tea)
 expect "an order gets the present date" test $(($(date +%s) - $(date -d "${CREATED:-1970-01-01}" +%s))) -lt 60
 expect "a repeat of its id gets the same date" test "$(order Place tea)" = "$CREATED"
 soon leader orders 1 2 3 || exit 1
-set_clock "first$LEADER" -1h
-sleep 3
-for id in one two three; do order Place "$id" > /dev/null; done
-FOLLOWER=$((LEADER % 3 + 1))
-expect "a follower's gauge shows the leader's wrong clock" soon has_offset "$FOLLOWER" -3600
-expect "it warns" grep -q "The dates of node $LEADER are 360. s behind" "$STATE/first$FOLLOWER.log"
 kill_programs "first$LEADER"
 expect "the date outlasts a failover" test "$(order Place tea)" = "$CREATED"
 "$CONCORDAT" backup "$WORK/orders.backup" --cluster "$DIR" --timeout 1m > /dev/null || exit 1

@@ -9,7 +9,7 @@ module io.concordat.engine {
     exports io.concordat.engine;
     exports io.concordat.engine.disk;
     exports io.concordat.engine.internal.clocks to
-            io.concordat.node;
+            io.concordat.simulation;
     exports io.concordat.engine.internal.diagnosis to
             io.concordat.node,
             io.concordat.simulation;

@@ -58,7 +58,13 @@ public record Condition(String group, String code, String message) {
      */
     public static final String DATE_REFUSED = "date-refused";
 
-    private static final Set<String> WARNINGS = Set.of(OTHER_LOG, DATE_REFUSED);
+    /**
+     * A warning: no majority of the voters has clocks that agree, so the cluster's date may be wrong. It concerns all
+     * groups, and is reported for {@code main}.
+     */
+    public static final String CLOCKS_DIFFER = "clocks-differ";
+
+    private static final Set<String> WARNINGS = Set.of(OTHER_LOG, DATE_REFUSED, CLOCKS_DIFFER);
 
     /** Whether the member is ready despite this condition. An operator should still act. */
     public boolean isWarning() {

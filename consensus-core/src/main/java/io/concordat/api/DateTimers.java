@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * StateMachine#expire}. Use it only on the thread that calls the machine.
  *
  * <p>A timer never runs before a batch has shown its date. It can run later than a command with that date: after an
- * outage or a jump of the leader's clock by up to five seconds of cluster time, and when very many are due at once. So
+ * outage or a jump of the date by up to five seconds of cluster time, and when very many are due at once. So
  * a command that must not come too late compares the dates itself.
  *
  * <p>While any timer waits, an idle group writes an empty batch every five seconds to learn the date.

@@ -13,9 +13,9 @@ public interface Expiry {
     long clusterNanos();
 
     /**
-     * The leader's wall clock when it proposed this batch, in whole milliseconds. It is equal at all replicas and in
-     * every replay. Like {@code now()} in a database it can be wrong, and can step back, so order by {@link
-     * Command#index}. Under PBFT only {@code pbft.date-tolerance} keeps a primary from choosing it.
+     * The median of the voters' wall clocks when this batch was proposed, in whole milliseconds. It is equal at all
+     * replicas and in every replay. Like {@code now()} in a database it can step back, so order by {@link
+     * Command#index}. A malicious PBFT primary can shift it by up to {@code pbft.date-tolerance}.
      *
      * <p>A class that wraps a context must forward this method.
      *
@@ -27,9 +27,8 @@ public interface Expiry {
     }
 
     /**
-     * Whether this batch has a {@link #date}. A correct leader dates every batch with commands, and {@link DateTimers}
-     * run only in batches with a date. But other timers and {@link StateMachine#sessionEnded} can also run in a batch
-     * without one, such as the first after an election or a restore.
+     * Whether this batch has a {@link #date}. Under Raft and PBFT it has one. The exceptions are a protocol of your own
+     * that drops the date, and the first batch after an election or a restore in logs below engine revision 10.
      */
     default boolean hasDate() {
         try {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * or {@link #decode}, which make {@code encoded} match the rest.
  *
  * @param proposedNanos cluster time, nanoseconds since the group began
- * @param wallMillis the proposer's wall clock in milliseconds since 1970, which machines get as the date; 0 for none
+ * @param wallMillis the date that machines get, in milliseconds since 1970; 0 for none
  * @param membership the new configuration, or null
  */
 public record Batch(

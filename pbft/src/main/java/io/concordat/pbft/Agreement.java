@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * whatever the order of the calls within the step.
  */
 final class Agreement {
+    final Announcer announcer;
+
     private final PbftCore core;
     private final SlotExecution execution;
     private final PeerContact contact;
@@ -67,6 +69,7 @@ final class Agreement {
     private int overlap;
 
     Agreement(PbftCore core, SlotExecution execution, PeerContact contact) {
+        this.announcer = new Announcer(core, execution);
         this.core = core;
         this.execution = execution;
         this.contact = contact;
@@ -150,7 +153,7 @@ final class Agreement {
 
     /** Whether an empty slot may be proposed: several at once, and one slot stays free for clients. */
     boolean fillable() {
-        return proposable() && next - execution.executed() < core.config.open();
+        return proposable() && core.dates.known() && next - execution.executed() < core.config.open();
     }
 
     /** Proposes an empty slot, because a replica waits for the next checkpoint. */
@@ -166,6 +169,7 @@ final class Agreement {
         proposed.values().removeIf(index -> index <= execution.executed());
         bundles.forEach(bundle -> proposed.put(bundle.digest(), batch.index()));
         next++;
+        announcer.proposed(statement);
         // The proposal need not be durable: a primary that restarts proposes nothing more in its view.
         PrePrepare proposal = new PrePrepare(statement, batch);
         toCurrentMembers(statement, to -> core.out.sendAfterSync(to, proposal, declaredSeq));
@@ -209,10 +213,8 @@ final class Agreement {
         if (accepted == null) {
             PrePrepare before = early.get(statement.index());
             if (before == null) {
-                // A decided batch needs no further judge. One that is dropped is fetched if the others decide it.
-                if (slot.decided() != null || !core.drops(sender, core.dates.validate(sender, message.batch()))) {
-                    early.put(statement.index(), message);
-                }
+                early.put(statement.index(), message);
+                core.dates.seen(statement.index(), statement.digest(), execution.executed());
             } else if (before.statement().contradicts(statement)) {
                 core.evidence(before.statement(), statement);
             }
@@ -261,6 +263,17 @@ final class Agreement {
             }
             if (measured && !(hasRoomFor(index) && execution.keepsBound(first.batch()))) {
                 return;
+            }
+            // A decided batch needs no further judge. One that is dropped is fetched if the others decide it.
+            if (measured && core.slots.at(index).decided() == null) {
+                if (!core.dates.known()) {
+                    return;
+                }
+                if (core.drops(statement.signer(), core.dates.validate(statement, first.batch()))) {
+                    chargedAt = -1;
+                    early.remove(index);
+                    continue;
+                }
             }
             if (measured && !core.charges.admit(first)) {
                 return;

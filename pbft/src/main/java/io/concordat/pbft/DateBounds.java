@@ -2,59 +2,100 @@ package io.concordat.pbft;
 
 import io.concordat.batch.Batch;
 import io.concordat.batch.internal.BatchDate;
+import io.concordat.bytes.Hash;
 import io.concordat.change.internal.DateTolerance;
+import io.concordat.pbft.Certificates.Statement;
+import io.concordat.runtime.internal.ChecksDates.Dates;
 import io.concordat.runtime.internal.ChecksDates.Misdated;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which dates this backup votes for. State machines read them, so a Byzantine primary must not choose them.
  *
- * <p>The rule: a new proposal is dropped if its date differs from this replica's wall clock by more than the tolerance
- * when it arrives. A prepared batch has the vote of a correct backup, so one such backup has seen it at about its date.
- * That stays true, so a batch that a NEW-VIEW proposes again, or that is decided already, is not measured again.
+ * <p>The rule: a new proposal is dropped if its date is further than the tolerance from the range of the voters' clocks.
+ * A prepared batch has the vote of a correct backup, so one such backup has seen it at about its date. That stays true,
+ * so a batch that a NEW-VIEW proposes again, or that is decided already, is not measured again.
  *
- * <p>It is measured on arrival and not at the vote, because a proposal may wait long for a busy state machine. An empty
- * batch is no exception: a primary could otherwise answer each due timer with a batch that has no date.
+ * <p>It is measured from the first sight of its digest, which fixes the date and the commands. So neither a busy state
+ * machine nor a slow link uses up the tolerance, and a primary gains nothing by sending slowly. An empty batch is no
+ * exception: a primary could otherwise answer each due timer with a batch that has no date.
  *
  * <p>Without a tolerance, a backup that has a date itself demands only that commands have some date.
  */
 final class DateBounds {
+    private static final long LONGEST_UNANNOUNCED_MILLIS = 1_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
     private final long toleranceMillis;
-    private long wallMillis;
+    /** By slot. */
+    private final SortedMap<Long, Sight> sights = new TreeMap<>();
+
+    private @Nullable Dates dates;
     private @Nullable Misdated misdated;
+
+    /** {@code earliest}: of the range at that time; {@link Long#MAX_VALUE} if there was none. */
+    private record Sight(Hash digest, long earliest) {}
 
     DateBounds(long toleranceMillis) {
         this.toleranceMillis = toleranceMillis;
     }
 
-    void wallClock(long millis) {
-        wallMillis = millis;
+    void dates(@Nullable Dates now) {
+        dates = now;
+    }
+
+    /** Without a date, this replica neither proposes nor judges. */
+    boolean known() {
+        return dates != null;
     }
 
     /** The date for a batch that this primary makes by itself. */
     long present() {
-        return wallMillis;
+        return dates == null ? BatchDate.NONE : dates.present();
+    }
+
+    /** How long a proposal may be undecided before the primary sends an {@code Announcement} of it. */
+    long unannouncedNanos() {
+        return Math.min(LONGEST_UNANNOUNCED_MILLIS, toleranceMillis / 4) * NANOS_PER_MILLI;
     }
 
     void stepBegins() {
         misdated = null;
     }
 
-    /** Why this backup does not vote for the new {@code batch} of {@code primary}; null if it may. */
+    /** The primary has named {@code digest} for the slot {@code index}, which is in the window. */
+    void seen(long index, Hash digest, long executed) {
+        sights.headMap(executed + 1).clear();
+        Sight before = sights.get(index);
+        if (before == null || !before.digest().equals(digest)) {
+            sights.put(index, new Sight(digest, dates == null ? Long.MAX_VALUE : dates.earliest()));
+        }
+    }
+
+    /** Why this backup does not vote for the new {@code batch}; null if it may. */
     @Nullable
-    String validate(int primary, Batch batch) {
+    String validate(Statement proposal, Batch batch) {
+        Dates range = Objects.requireNonNull(dates);
         long date = batch.wallMillis();
         if (toleranceMillis == DateTolerance.OFF) {
             // date() would throw in a command, which stops every member whose machine cannot undo its writes.
-            boolean undated = !BatchDate.isDate(date) && !batch.bundles().isEmpty() && BatchDate.isDate(wallMillis);
+            boolean undated =
+                    !BatchDate.isDate(date) && !batch.bundles().isEmpty() && BatchDate.isDate(range.present());
             return undated ? "its commands have no date" : null;
         }
+        Sight first = sights.get(proposal.index());
+        long earliest = first != null && first.digest().equals(proposal.digest())
+                ? Math.min(first.earliest(), range.earliest())
+                : range.earliest();
         // The date may be any number, so it takes no part in arithmetic.
-        if (date >= wallMillis - toleranceMillis && date <= wallMillis + toleranceMillis) {
+        if (BatchDate.isDate(date) && date >= earliest - toleranceMillis && date <= range.latest() + toleranceMillis) {
             return null;
         }
-        misdated = new Misdated(primary, date);
-        return "its date is further from this node's clock than " + DateTolerance.KEY;
+        misdated = new Misdated(proposal.signer(), date);
+        return "its date is further off than " + DateTolerance.KEY;
     }
 
     @Nullable

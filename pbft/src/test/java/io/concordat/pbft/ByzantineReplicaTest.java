@@ -26,8 +26,8 @@ class ByzantineReplicaTest {
         TestGroup group = new TestGroup(4);
         TestMember third = group.member(3);
         group.settle();
-        Batch one = Batch.of(2, 1, 0, List.of(TestMember.request(1)));
-        Batch other = Batch.of(2, 1, 1, List.of(TestMember.request(1)));
+        Batch one = Batch.of(2, 1, TestMember.DATE, List.of(TestMember.request(1)));
+        Batch other = Batch.of(2, 1, TestMember.DATE + 1, List.of(TestMember.request(1)));
         for (int signer : List.of(1, 2, 4)) {
             third.step(new Event.Received(
                     signer,

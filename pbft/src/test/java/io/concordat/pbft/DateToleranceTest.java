@@ -3,12 +3,18 @@ package io.concordat.pbft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Batch;
+import io.concordat.bytes.Hash;
 import io.concordat.change.internal.DateTolerance;
 import io.concordat.change.internal.LocalOverrides;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.pbft.Certificates.Phase;
+import io.concordat.pbft.Certificates.Statement;
+import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.TestGroup.Flight;
+import io.concordat.pbft.internal.Announcement;
 import io.concordat.protocol.Event;
+import io.concordat.runtime.internal.ChecksDates.Dates;
 import io.concordat.runtime.internal.ChecksDates.Misdated;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +22,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups keep a primary to a tolerance of five seconds. Node 1 is the first primary. */
 class DateToleranceTest {
-    private static final long NOON = 1_800_000_000_000L;
+    private static final long NOON = TestMember.DATE;
     private static final long HOUR = 3_600_000;
 
-    private final TestGroup group = new TestGroup(4);
+    private TestGroup group = new TestGroup(4);
 
     @BeforeEach
     void setTheTolerance() {
@@ -63,13 +70,113 @@ class DateToleranceTest {
     @ParameterizedTest
     @ValueSource(longs = {0, -1, Long.MAX_VALUE})
     void commandsNeedSomeDateEvenWithoutATolerance(long none) {
-        restartWith(Map.of());
-        group.member(1).wallMillis = none;
-        group.request(1);
+        group = new TestGroup(4, Revisions.CLUSTER_CLOCK - 1);
+        group.settle();
+        assertThat(dateDecidedAfterAProposalOf(none)).isEqualTo(NOON);
+    }
 
+    @Test
+    void aToleranceThatReachesBackTo1970AdmitsNoUndatedCommand() {
+        restartWith(Map.of(DateTolerance.KEY, "36500d"));
+        assertThat(dateDecidedAfterAProposalOf(0)).isEqualTo(NOON);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, -30000, true", "10, -30001, false", "10, 30001, false", "9, -3600000, true"})
+    void theDefaultIsThirtySecondsFromRevisionTenOn(int revision, long error, boolean decided) {
+        group = new TestGroup(4, revision);
+        group.settle();
+        assertThat(dateDecidedAfterAProposalOf(NOON + error)).isEqualTo(decided ? NOON + error : NOON);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-65000, true", "-65001, false", "125000, true", "125001, false"})
+    void theToleranceSurroundsTheRangeOfTheClocks(long error, boolean decided) {
+        group.all.forEach(member -> member.dates = () -> new Dates(NOON, NOON - 60_000, NOON + 120_000));
+        assertThat(dateDecidedAfterAProposalOf(NOON + error)).isEqualTo(decided ? NOON + error : NOON);
+    }
+
+    private long dateDecidedAfterAProposalOf(long date) {
+        group.member(1).wallMillis = date;
+        group.request(1);
         group.pass(4_000);
+        assertThat(datesOfCommandsAt(3)).hasSize(1);
+        return datesOfCommandsAt(3).findAny().orElseThrow();
+    }
+
+    @Test
+    void aBackupHoldsAProposalUntilItsNodeHasADate() {
+        group.member(4).crash();
+        group.member(3).dates = () -> null;
+        group.request(1);
+        group.settle();
+        assertThat(group.sent).noneMatch(flight -> flight.from() == 3 && flight.matches(Phase.PREPARE));
+
+        group.member(3).dates = () -> Dates.exactly(NOON);
+        group.pass(20);
 
         assertThat(datesOfCommandsAt(3)).containsExactly(NOON);
+        assertThat(group.member(3).view()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSlowProposalIsMeasuredFromItsAnnouncement(boolean announced) {
+        restartWith(Map.of(DateTolerance.KEY, "5s", "pbft.request-timeout", "60s"));
+        group.lose(flight -> flight.matches(Phase.PRE_PREPARE) || (!announced && isAnnouncement(flight)));
+        group.request(1);
+        passInTheCalendarToo(20);
+
+        group.sent.stream()
+                .filter(flight -> flight.matches(Phase.PRE_PREPARE))
+                .toList()
+                .forEach(group::deliver);
+        group.settle();
+
+        assertThat(datesOfCommandsAt(3)).isEqualTo(announced ? List.of(NOON) : List.of());
+        assertThat(group.sent).filteredOn(DateToleranceTest::isAnnouncement).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anAnnouncementOfAnotherBatchOrByABackupExcusesNothing(boolean byPrimary) {
+        restartWith(Map.of(DateTolerance.KEY, "5s", "pbft.request-timeout", "60s"));
+        group.lose(flight -> flight.matches(Phase.PRE_PREPARE) || isAnnouncement(flight));
+        group.request(1);
+        group.settle();
+        Flight proposal = group.sent.stream()
+                .filter(flight -> flight.matches(Phase.PRE_PREPARE) && flight.to() == 2)
+                .findFirst()
+                .orElseThrow();
+        Statement named = ((PrePrepare) proposal.message()).statement();
+        group.member(2)
+                .step(new Event.Received(
+                        byPrimary ? 1 : 3,
+                        new Announcement(named.view(), named.index(), byPrimary ? Hash.ZERO : named.digest())));
+        passInTheCalendarToo(20);
+
+        group.deliver(proposal);
+
+        assertThat(group.member(2).protocol.misdated()).isEqualTo(new Misdated(1, NOON));
+    }
+
+    @Test
+    void promptDecisionsNeedNoAnnouncement() {
+        group.requests(3);
+        group.pass(3_000);
+
+        assertThat(group.sent).noneMatch(DateToleranceTest::isAnnouncement);
+    }
+
+    private static boolean isAnnouncement(Flight flight) {
+        return flight.message() instanceof Announcement;
+    }
+
+    private void passInTheCalendarToo(int seconds) {
+        for (int tenth = 0; tenth < 10 * seconds; tenth++) {
+            group.all.forEach(member -> member.wallMillis += 100);
+            group.pass(100);
+        }
     }
 
     @ParameterizedTest
@@ -123,7 +230,7 @@ class DateToleranceTest {
     }
 
     @Test
-    void aBackupWithAWrongClockFollowsWithoutVoting() {
+    void aBackupWithAWrongDateFollowsWithoutVoting() {
         group.member(4).wallMillis += HOUR;
 
         group.requests(3);
@@ -133,7 +240,7 @@ class DateToleranceTest {
     }
 
     @Test
-    void twoWrongClocksStopTheGroupUntilTheMembersOverrideTheTolerance() {
+    void twoWrongDatesStopTheGroupUntilTheMembersOverrideTheTolerance() {
         group.member(3).wallMillis += HOUR;
         group.member(4).wallMillis += HOUR;
         group.request(1);

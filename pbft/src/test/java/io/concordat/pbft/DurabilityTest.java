@@ -190,7 +190,7 @@ class DurabilityTest {
         group.member(3).start();
         group.loseNothing();
         int before = group.member(3).writes.size();
-        Batch other = Batch.of(3, 77, 0, List.of());
+        Batch other = Batch.of(3, 77, TestMember.DATE, List.of());
         group.deliver(new Flight(
                 1,
                 3,
@@ -253,7 +253,7 @@ class DurabilityTest {
         group.member(3).crash();
         group.member(3).start();
         group.sent.clear();
-        Batch other = Batch.of(slot, 77, 0, List.of());
+        Batch other = Batch.of(slot, 77, TestMember.DATE, List.of());
         Statement said =
                 TestSignatures.signed(Phase.PRE_PREPARE, view, slot, other.digest(TestSignatures.CONTEXT), primary);
         group.deliver(new Flight(primary, 3, new PrePrepare(said, other)));
@@ -277,7 +277,7 @@ class DurabilityTest {
     }
 
     private static PrePrepare proposal(int mark) {
-        Batch batch = Batch.of(2, mark, 0, List.of());
+        Batch batch = Batch.of(2, mark, TestMember.DATE, List.of());
         return new PrePrepare(
                 TestSignatures.signed(Phase.PRE_PREPARE, 0, 2, batch.digest(TestSignatures.CONTEXT), 1), batch);
     }

@@ -87,7 +87,7 @@ class LongestDelayTest {
     }
 
     private void propose(List<Bundle> bundles) {
-        group.member(1).step(new Event.Proposed(++number, 0, bundles));
+        group.member(1).step(new Event.Proposed(++number, TestMember.DATE, bundles));
         group.settle();
     }
 

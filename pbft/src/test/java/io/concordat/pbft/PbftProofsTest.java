@@ -260,7 +260,7 @@ class PbftProofsTest {
     }
 
     private static PrePrepare proposal(int request) {
-        var batch = io.concordat.batch.Batch.of(2, 1, 0, List.of(TestMember.request(request)));
+        var batch = io.concordat.batch.Batch.of(2, 1, TestMember.DATE, List.of(TestMember.request(request)));
         return new PrePrepare(signed(Phase.PRE_PREPARE, 0, 2, batch.digest(CONTEXT), 1), batch);
     }
 

@@ -47,7 +47,7 @@ class PeerChargesTest {
         List<Bytes> command = List.of(Bytes.wrap(new byte[COMMAND]));
         for (int slot = 0; slot < 4; slot++) {
             Bundle bundle = Bundle.commands(client, ++commands, command, 0, 0, text -> Bytes.EMPTY);
-            group.member(1).step(new Event.Proposed(commands, 0, List.of(bundle)));
+            group.member(1).step(new Event.Proposed(commands, TestMember.DATE, List.of(bundle)));
             group.settle();
         }
     }

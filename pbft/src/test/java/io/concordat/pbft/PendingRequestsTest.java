@@ -67,7 +67,7 @@ class PendingRequestsTest {
     @Test
     void aProposalAboveTheLimitOfABatchIsRejected() {
         Batch batch = Batch.of(
-                2, 1, 0, IntStream.range(0, 5).mapToObj(i -> large(i, 250_000)).toList());
+                2, 1, TestMember.DATE, IntStream.range(0, 5).mapToObj(i -> large(i, 250_000)).toList());
         Statement statement = TestSignatures.signed(Phase.PRE_PREPARE, 0, 2, batch.digest(TestSignatures.CONTEXT), 1);
 
         assertThat(group.deliverForged(new Flight(1, 2, new PrePrepare(statement, batch))))
@@ -219,7 +219,7 @@ class PendingRequestsTest {
     void aBackupStopsWaitingForCommandsThatTheirClientHasAcknowledged() {
         group.settle();
         group.member(2).step(new Event.BundlePending(command(1, 5, 0)));
-        group.member(1).step(new Event.Proposed(1, 0, List.of(command(1, 6, 5))));
+        group.member(1).step(new Event.Proposed(1, TestMember.DATE, List.of(command(1, 6, 5))));
         group.pass(3_000);
 
         assertThat(group.sent).noneMatch(TestGroup.Flight::isForward);
@@ -230,7 +230,7 @@ class PendingRequestsTest {
         group.settle();
         group.member(2).step(new Event.BundlePending(command(1, 6, 0)));
         group.member(2).step(new Event.BundlePending(command(2, 5, 0)));
-        group.member(1).step(new Event.Proposed(1, 0, List.of(command(1, 7, 5))));
+        group.member(1).step(new Event.Proposed(1, TestMember.DATE, List.of(command(1, 7, 5))));
         group.pass(3_000);
 
         assertThat(group.sent).filteredOn(TestGroup.Flight::isForward).hasSize(2);
@@ -309,7 +309,7 @@ class PendingRequestsTest {
         // Larger ones are repeated only after a pause.
         Bundle large = large(0, 7_000);
         group.lose(f -> f.matches(Phase.COMMIT));
-        group.member(1).step(new Event.Proposed(1, 0, List.of(large)));
+        group.member(1).step(new Event.Proposed(1, TestMember.DATE, List.of(large)));
         group.settle();
         Hash digest = group.sent.stream()
                 .filter(f -> f.matches(Phase.PRE_PREPARE))
@@ -334,7 +334,7 @@ class PendingRequestsTest {
             List<Bundle> four = IntStream.range(4 * slot, 4 * slot + 4)
                     .mapToObj(number -> large(number, 250_000))
                     .toList();
-            group.member(1).step(new Event.Proposed(slot, 0, four));
+            group.member(1).step(new Event.Proposed(slot, TestMember.DATE, four));
             group.settle();
         }
         group.sent.clear();

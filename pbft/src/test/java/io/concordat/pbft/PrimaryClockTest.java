@@ -118,7 +118,7 @@ class PrimaryClockTest {
         fresh.member(2).start();
         fresh.sent.clear();
 
-        Batch batch = Batch.of(3, 30 * SECOND, 0, List.of());
+        Batch batch = Batch.of(3, 30 * SECOND, TestMember.DATE, List.of());
         Statement statement = TestSignatures.signed(Phase.PRE_PREPARE, 0, 3, batch.digest(TestSignatures.CONTEXT), 1);
         fresh.deliver(new Flight(1, 2, new PrePrepare(statement, batch)));
         fresh.settle();
@@ -218,7 +218,7 @@ class PrimaryClockTest {
     }
 
     private void propose(int slot, long nanos, List<Bundle> bundles) {
-        Batch batch = Batch.of(slot, nanos, 0, bundles);
+        Batch batch = Batch.of(slot, nanos, TestMember.DATE, bundles);
         Statement statement =
                 TestSignatures.signed(Phase.PRE_PREPARE, 0, slot, batch.digest(TestSignatures.CONTEXT), 1);
         for (int backup = 2; backup <= 4; backup++) {

@@ -117,7 +117,7 @@ class ProposalRulesTest {
     }
 
     private static PrePrepare proposal(long view, long index, int signer, long nanos) {
-        Batch batch = Batch.of(index, nanos, 0, List.of());
+        Batch batch = Batch.of(index, nanos, TestMember.DATE, List.of());
         return new PrePrepare(
                 TestSignatures.signed(Phase.PRE_PREPARE, view, index, batch.digest(CONTEXT), signer), batch);
     }

@@ -35,7 +35,7 @@ class ResourceBoundsTest {
 
     private void proposeLarge(int batches) {
         for (int i = 0; i < batches; i++) {
-            group.member(1).step(new Event.Proposed(i, 0, List.of(write(LARGE))));
+            group.member(1).step(new Event.Proposed(i, TestMember.DATE, List.of(write(LARGE))));
             group.settle();
         }
     }

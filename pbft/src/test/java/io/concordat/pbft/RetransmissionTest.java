@@ -255,12 +255,12 @@ class RetransmissionTest {
 
     private void proposeWithoutTheFourth() {
         group.lose(flight -> flight.to() == 4 && isLarge(flight));
-        group.member(1).step(new Event.Proposed(1, 0, List.of(bundle)));
+        group.member(1).step(new Event.Proposed(1, TestMember.DATE, List.of(bundle)));
         group.pass(5_000);
     }
 
     private void request() {
-        group.member(1).step(new Event.Proposed(1, 0, List.of(bundle)));
+        group.member(1).step(new Event.Proposed(1, TestMember.DATE, List.of(bundle)));
         for (int node = 2; node <= 4; node++) {
             group.member(node).step(new Event.BundlePending(bundle));
         }

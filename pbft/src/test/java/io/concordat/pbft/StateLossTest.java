@@ -87,7 +87,7 @@ class StateLossTest {
         List.of(3, 4).forEach(node -> group.deliverForged(new Flight(2, node, begin)));
         group.settle();
         List<Batch> before = group.member(3).applied;
-        Batch other = Batch.of(slot, before.get(before.size() - 1).proposedNanos(), 0, List.of());
+        Batch other = Batch.of(slot, before.get(before.size() - 1).proposedNanos(), TestMember.DATE, List.of());
         for (Phase phase : List.of(Phase.PRE_PREPARE, Phase.PREPARE, Phase.COMMIT)) {
             Statement said = TestSignatures.signed(phase, old.term(), slot, other.digest(TestSignatures.CONTEXT), 2);
             PbftMessage message = phase == Phase.PRE_PREPARE ? new PrePrepare(said, other) : new Vote(said);

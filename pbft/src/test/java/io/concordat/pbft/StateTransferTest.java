@@ -413,7 +413,7 @@ class StateTransferTest {
     }
 
     private static PrePrepare proposal(long index, long time) {
-        Batch batch = Batch.of(index, time, 0, List.of());
+        Batch batch = Batch.of(index, time, TestMember.DATE, List.of());
         return new PrePrepare(
                 TestSignatures.signed(Phase.PRE_PREPARE, 0, index, batch.digest(TestSignatures.CONTEXT), 1), batch);
     }

@@ -214,7 +214,7 @@ final class TestGroup {
 
     /** What a new primary's host does: everything pending is proposed. */
     void propose(int node, int number) {
-        member(node).step(new Event.Proposed(++proposals, 0, List.of(TestMember.request(number))));
+        member(node).step(new Event.Proposed(++proposals, TestMember.DATE, List.of(TestMember.request(number))));
     }
 
     /** Slots executed by all that run, and that they are the same. */

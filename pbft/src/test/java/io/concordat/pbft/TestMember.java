@@ -28,6 +28,7 @@ import io.concordat.protocol.ProtocolStart.ConfigurationAt;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.runtime.internal.ChecksDates.Dates;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -36,10 +37,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One replica with its own disk. A write counts, and survives a crash, after the disk has synced it. */
 final class TestMember {
+    static final long DATE = 1_800_000_000_000L;
+
     final Map<Hash, Bundle> forwards = new LinkedHashMap<>();
     final int node;
     final List<Batch> applied = new ArrayList<>();
@@ -60,7 +64,9 @@ final class TestMember {
     boolean autoFetch = true;
 
     /** Its wall clock, which stands still. */
-    long wallMillis;
+    long wallMillis = DATE;
+    /** What its node has read of the voters' clocks. */
+    Supplier<Dates> dates = () -> Dates.exactly(wallMillis);
 
     Settings settings = Settings.NONE;
     Limits limits = Limits.DEFAULTS;
@@ -183,7 +189,7 @@ final class TestMember {
             return;
         }
         Effects effects = new Effects();
-        protocol.wallClock(wallMillis);
+        protocol.dates(dates.get());
         protocol.step(group.now, event, effects);
         List.copyOf(effects.list()).forEach(this::run);
         if (event instanceof Event.Tick && !forwards.isEmpty() && protocol.proposable()) {

@@ -61,7 +61,7 @@ class TimeBoundsTest {
         fresh.settle();
         fresh.member(1).down = true;
         for (Batch batch :
-                List.of(Batch.of(2, 0, 0, List.of(TestMember.request(1))), Batch.of(3, 30 * SECOND, 0, List.of()))) {
+                List.of(Batch.of(2, 0, TestMember.DATE, List.of(TestMember.request(1))), Batch.of(3, 30 * SECOND, TestMember.DATE, List.of()))) {
             Statement statement =
                     TestSignatures.signed(Phase.PRE_PREPARE, 0, batch.index(), batch.digest(TestSignatures.CONTEXT), 1);
             for (int backup = 2; backup <= 4; backup++) {
@@ -204,7 +204,7 @@ class TimeBoundsTest {
                     sleep();
                 }
                 voter.time.accepted(nanos, voter.clock);
-                voter.voted.add(Batch.of(log.size() + 1L, nanos, 0, COMMANDS));
+                voter.voted.add(Batch.of(log.size() + 1L, nanos, TestMember.DATE, COMMANDS));
             }
             log.add(new Decision(nanos, firstVote, now));
         }

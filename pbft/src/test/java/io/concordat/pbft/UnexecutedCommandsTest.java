@@ -116,7 +116,7 @@ class UnexecutedCommandsTest {
                 .mapToObj(count -> Bundle.commands(
                         CLIENT, ++bundles, Collections.nCopies(count, Bytes.EMPTY), 0, 0, text -> Bytes.EMPTY))
                 .toList();
-        group.member(primary).step(new Event.Proposed(bundles, 0, batch));
+        group.member(primary).step(new Event.Proposed(bundles, TestMember.DATE, batch));
         group.settle();
     }
 

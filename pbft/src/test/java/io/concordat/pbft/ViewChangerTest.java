@@ -198,7 +198,7 @@ class ViewChangerTest {
     }
 
     private static PrePrepare proposal(long view, long index, int mark) {
-        Batch batch = Batch.of(index, mark, 0, List.of());
+        Batch batch = Batch.of(index, mark, TestMember.DATE, List.of());
         int primary = TestSignatures.FOUR.primary(view);
         return new PrePrepare(
                 TestSignatures.signed(Phase.PRE_PREPARE, view, index, batch.digest(TestSignatures.CONTEXT), primary),

@@ -70,7 +70,7 @@ class WideAreaTest {
                 0,
                 0,
                 text -> Bytes.EMPTY);
-        group.member(1).step(new Event.Proposed(number, 0, List.of(bundle)));
+        group.member(1).step(new Event.Proposed(number, TestMember.DATE, List.of(bundle)));
     }
 
     /** Takes each message from the group and delivers it later. */

@@ -20,11 +20,11 @@ import java.util.Map;
 public final class TenderMember {
     private TenderMember() {}
 
-    /** Takes {@code found DIR PORT}, or {@code run DIR COMPANY}, which runs until it is killed. */
+    /** Takes {@code found DIR PORT PROTOCOL}, or {@code run DIR COMPANY}, which runs until it is killed. */
     public static void main(String[] args) throws Exception {
         Path directory = Path.of(args[1]);
         if (args[0].equals("found")) {
-            found(directory, Integer.parseInt(args[2]));
+            found(directory, Integer.parseInt(args[2]), args[3]);
             return;
         }
         String company = args[2];
@@ -63,19 +63,20 @@ public final class TenderMember {
                 : new Tender.Bid(words[1], number);
     }
 
-    private static void found(Path directory, int port) throws IOException {
+    private static void found(Path directory, int port, String protocol) throws IOException {
+        List<String> companies = Tender.COMPANIES.subList(0, protocol.equals("pbft") ? 4 : 3);
         List<String> founders = new ArrayList<>();
-        for (String company : Tender.COMPANIES) {
+        for (String company : companies) {
             String member = company + "=127.0.0.1:" + (port + 10 * founders.size());
             founders.add(Founding.prepare(directory.resolve(company), member));
         }
         Founding founding = new Founding(
-                "pbft",
+                protocol,
                 founders,
                 Founding.prepareAdministrator(directory.resolve("admin")),
-                Map.of("groups", "tender", "pbft.date-tolerance", "5s"));
+                Map.of("groups", "tender"));
         founding.found(directory.resolve("admin"));
-        for (String company : Tender.COMPANIES) {
+        for (String company : companies) {
             founding.found(directory.resolve(company));
         }
     }

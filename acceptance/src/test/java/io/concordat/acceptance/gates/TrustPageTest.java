@@ -9,10 +9,12 @@ import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.change.Roster;
 import io.concordat.crypto.wire.EnvelopeWire;
+import io.concordat.engine.internal.clocks.ClockMessage;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.net.wire.HelloWire;
 import io.concordat.pbft.PbftMessage;
+import io.concordat.pbft.internal.Announcement;
 import io.concordat.pbft.internal.Complaints;
 import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.transport.ProofFrames;
@@ -49,6 +51,8 @@ class TrustPageTest {
                         PbftMessage.class,
                         Complaints.class,
                         NumberedForward.class,
+                        Announcement.class,
+                        ClockMessage.class,
                         SnapshotMessage.class,
                         EpochMessage.class,
                         PeerHello.class,

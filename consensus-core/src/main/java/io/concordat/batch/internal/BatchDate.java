@@ -20,6 +20,11 @@ public final class BatchDate {
         return wallMillis > NONE && wallMillis < END_MILLIS;
     }
 
+    /** The date that is nearest to a reading of a clock, which may be any number. */
+    public static long nearest(long wallMillis) {
+        return Math.max(NONE + 1, Math.min(END_MILLIS - 1, wallMillis));
+    }
+
     /** For a test that has moved its calendar by {@code millis}. A batch without a date stays so. */
     public static long shifted(long wallMillis, long millis) {
         return isDate(wallMillis) ? wallMillis + millis : NONE;
@@ -28,8 +33,8 @@ public final class BatchDate {
     /** As {@link io.concordat.api.Expiry#date}. */
     public static Instant of(long wallMillis) {
         if (!isDate(wallMillis)) {
-            throw new DateTimeException("this batch has no date. Call hasDate() first in expire() and sessionEnded(),"
-                    + " or use DateTimers. If a command gets no date, the leader or its protocol is faulty."
+            throw new DateTimeException("this batch has no date. Run `concordat upgrade` if the cluster is below engine"
+                    + " revision 10. A protocol of your own must put the date of each proposal into its batch."
                     + " See docs/use/dates.md");
         }
         return Instant.ofEpochMilli(wallMillis);

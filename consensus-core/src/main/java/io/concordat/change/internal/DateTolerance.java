@@ -3,26 +3,23 @@ package io.concordat.change.internal;
 import io.concordat.config.Settings;
 
 /**
- * The agreed setting that bounds how far the date of a PBFT proposal may be from a backup's clock. It decides only who
- * votes, never a result, so a node may override it, and it needs no engine revision. Releases before 0.14 do not run
- * with its key.
+ * The agreed setting that bounds how far the date of a PBFT proposal may be from the clocks that a backup has read. It
+ * decides only who votes, never a result, so a node may override it.
  */
 public final class DateTolerance {
     public static final String KEY = "pbft.date-tolerance";
     public static final long OFF = Long.MAX_VALUE;
 
-    /** Thin links can keep it. */
     public static final String RECOMMENDED = "30s";
 
     private DateTolerance() {}
 
-    public static boolean isSet(Settings settings) {
-        return !settings.text(KEY, "").isEmpty();
-    }
-
     /** The value with which a node runs, or {@link #OFF}. */
     public static long millis(Settings settings) {
         Settings local = LocalOverrides.applied(settings);
-        return isSet(local) ? local.durationNanos(KEY, "") / 1_000_000 : OFF;
+        // Without the cluster's clock, a default would let wrong clocks stop a group.
+        boolean applies =
+                !local.text(KEY, "").isEmpty() || EpochSettings.decode(settings).revision() >= Revisions.CLUSTER_CLOCK;
+        return applies ? local.durationNanos(KEY, RECOMMENDED) / 1_000_000 : OFF;
     }
 }

@@ -10,6 +10,7 @@ import io.concordat.config.internal.FaultModel;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
+import io.concordat.engine.internal.clocks.GroupClock;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.readers.ReaderPool;
@@ -163,6 +164,10 @@ public record ReplicaContext(
 
     public Clock clock() {
         return setup.runtime().clock();
+    }
+
+    public GroupClock newGroupClock() {
+        return GroupClock.of(parts.node.shared().clock, setup);
     }
 
     public ReaderPool readerPool() {

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 
 /**
  * Reports a synced write while it hangs. The log's own thread is stuck in that write, and other threads may be stuck on
- * the same disk, so this has a loop of its own.
+ * the same disk, so this runs on a loop that uses no disk.
  */
 public final class SyncWatch {
     private static final Logger LOG = Logs.of(SyncWatch.class);

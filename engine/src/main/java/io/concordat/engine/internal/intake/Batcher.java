@@ -7,6 +7,7 @@ import io.concordat.batch.internal.OverlapsProposals;
 import io.concordat.batch.internal.RequestWatcher;
 import io.concordat.batch.internal.Work;
 import io.concordat.change.internal.UnexecutedCommands;
+import io.concordat.engine.internal.clocks.GroupClock;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
@@ -16,6 +17,7 @@ import io.concordat.engine.internal.intake.PendingBundles.Need;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
+import io.concordat.runtime.internal.ChecksDates.Dates;
 import io.concordat.runtime.internal.WakeUp;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.ArrayList;
@@ -56,6 +58,7 @@ public final class Batcher {
     private final WorkWindow window;
     private final Custody custody;
     private final WakeUp wakeUp;
+    private final GroupClock clock;
     private long lastProposal;
     private long lastAccepted;
 
@@ -73,6 +76,7 @@ public final class Batcher {
         this.progress = progress;
         this.replica = replica;
         this.wakeUp = replica.newWakeUp(context.clock());
+        this.clock = context.newGroupClock();
         this.window = pending.backpressure.window;
         this.forwards = new Forwards(pending);
         this.queue = new FairQueue(window, forwards::leftQueue);
@@ -157,8 +161,9 @@ public final class Batcher {
                     : progress.unsyncedProposals() < UNSYNCED
                             && (pace.allows(now, progress.handed().index(), queue.size())
                                     || now >= window.overlapsAt(now));
-            List<Entry> batch = room && window.hasRoom() ? nextBatch() : List.of();
-            if (batch.isEmpty() && !due) {
+            Dates dates = due || (room && queue.size() > 0) ? clock.now() : null;
+            List<Entry> batch = dates != null && room && window.hasRoom() ? nextBatch() : List.of();
+            if (dates == null || (batch.isEmpty() && !due)) {
                 if (queue.size() > 0) {
                     wakeUp.by(lingersUntil(now));
                 }
@@ -179,8 +184,7 @@ public final class Batcher {
             for (Entry entry : batch) {
                 bundles.add(entry.bundle());
             }
-            long wallMillis = context.clock().wallMillis();
-            progress.proposed(replica.step(new Event.Proposed(id, wallMillis, bundles)));
+            progress.proposed(replica.step(new Event.Proposed(id, dates.present(), bundles)));
         }
     }
 
@@ -326,9 +330,9 @@ public final class Batcher {
     /** Returns the index of the new entry; 0 if this replica cannot propose now. Not within a step. */
     public long proposeEmpty() {
         lastAccepted = 0;
-        if (leads() && intake.taken() && protocol.proposable()) {
-            progress.proposed(replica.step(
-                    new Event.Proposed(++lastProposal, context.clock().wallMillis(), List.of())));
+        Dates dates = clock.now();
+        if (dates != null && leads() && intake.taken() && protocol.proposable()) {
+            progress.proposed(replica.step(new Event.Proposed(++lastProposal, dates.present(), List.of())));
         }
         return lastAccepted;
     }

@@ -1,70 +1,87 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.api.Condition;
-import io.concordat.batch.Batch;
-import io.concordat.batch.internal.BatchDate;
 import io.concordat.change.internal.DateTolerance;
-import io.concordat.engine.internal.clocks.PeerClocks;
+import io.concordat.change.internal.LocalOverrides;
+import io.concordat.engine.internal.clocks.GroupClock;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Protocol;
 import io.concordat.runtime.internal.ChecksDates;
+import io.concordat.runtime.internal.ChecksDates.Dates;
+import io.concordat.runtime.internal.ChecksDates.Misdated;
+import io.concordat.runtime.internal.Logs;
+import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
-/** Shows a protocol the wall clock, and tells the node's {@link PeerClocks} the dates that it decides or refuses. */
+/** Shows the date to a protocol that checks dates, and reports the proposals that it refuses. Confined to the loop. */
 final class DateWatch {
-    private final ReplicaContext context;
-    private final Protocol protocol;
-    private final PeerClocks clocks;
-    private final long toleranceMillis;
+    private static final Logger LOG = Logs.of(DateWatch.class);
+    private static final long REPEAT_NANOS = 600_000_000_000L;
 
-    DateWatch(ReplicaContext context, Protocol protocol, PeerClocks clocks) {
+    private final ReplicaContext context;
+    private final @Nullable ChecksDates checking;
+    private final GroupClock clock;
+    private final long toleranceMillis;
+    private @Nullable Dates dates;
+    private long loggedAt = Long.MIN_VALUE;
+
+    DateWatch(ReplicaContext context, Protocol protocol) {
         this.context = context;
-        this.protocol = protocol;
-        this.clocks = clocks;
-        this.toleranceMillis =
-                context.everyMember() ? DateTolerance.millis(context.setup().settings()) : DateTolerance.OFF;
+        this.checking = protocol instanceof ChecksDates checks ? checks : null;
+        this.clock = context.newGroupClock();
+        this.toleranceMillis = DateTolerance.millis(context.setup().settings());
+        context.conditions().warn(Condition.DATE_REFUSED, null);
     }
 
     void beforeStep() {
-        if (protocol instanceof ChecksDates checking) {
-            checking.wallClock(context.clock().wallMillis());
+        if (checking != null) {
+            dates = clock.now();
+            checking.dates(dates);
         }
     }
 
-    /** {@code leader} is 0 if none is known. */
-    void afterStep(List<Effect> effects, int leader) {
-        ChecksDates.Misdated refused = protocol instanceof ChecksDates checking ? checking.misdated() : null;
+    void afterStep(List<Effect> effects) {
+        if (checking == null || dates == null) {
+            return;
+        }
+        Misdated refused = checking.misdated();
         if (refused != null) {
-            clocks.refused(refused.primary(), refused.wallMillis(), toleranceMillis);
-            // Only a warning, because one malicious primary can cause it at all backups.
-            context.conditions()
-                    .warn(
-                            Condition.DATE_REFUSED,
-                            "it does not vote for the dates of node " + refused.primary()
-                                    + ", which are further from its own clock than " + DateTolerance.KEY
-                                    + ". Compare the members' clocks");
+            report(refused, dates);
         }
         for (Effect effect : effects) {
             if (effect instanceof Effect.Apply apply && !apply.entries().isEmpty()) {
-                decided(apply.entries().get(apply.entries().size() - 1).batch(), leader);
+                long date =
+                        apply.entries().get(apply.entries().size() - 1).batch().wallMillis();
+                if (date >= dates.earliest() - toleranceMillis && date - toleranceMillis <= dates.latest()) {
+                    context.conditions().warn(Condition.DATE_REFUSED, null);
+                }
             }
         }
     }
 
-    /** A learner gets its entries late, and so does a voter that catches up. */
-    private void decided(Batch batch, int leader) {
-        long offset = batch.wallMillis() - context.clock().wallMillis();
-        if (toleranceMillis == DateTolerance.OFF || Math.abs(offset) <= toleranceMillis) {
-            context.conditions().warn(Condition.DATE_REFUSED, null);
-        }
-        boolean own = leader == context.self();
-        if (leader != 0
-                && context.votes()
-                && (!own || toleranceMillis != DateTolerance.OFF)
-                && batch.wallMillis() != BatchDate.NONE
-                && batch.index() >= protocol.catchUpIndex()) {
-            clocks.decided(own ? 0 : leader, batch.wallMillis(), toleranceMillis);
+    /** Only a warning, because one malicious primary can cause it at all backups. */
+    private void report(Misdated refused, Dates own) {
+        context.conditions()
+                .warn(
+                        Condition.DATE_REFUSED,
+                        "it does not vote for the dates of node " + refused.primary() + ", which are further off than "
+                                + DateTolerance.KEY + ". Compare the members' clocks");
+        if (context.now() >= loggedAt + REPEAT_NANOS) {
+            loggedAt = context.now();
+            LOG.warn(
+                    "group {}: this node refuses a proposal of node {}, because its date {} is more than {} s from {}."
+                            + " That node is faulty, or clocks are wrong, or the proposal has arrived that late. If the"
+                            + " group stands still, correct the clocks, or restart the members with a larger {} in"
+                            + " node.toml.",
+                    context.group().name(),
+                    refused.primary(),
+                    Instant.ofEpochMilli(refused.wallMillis()),
+                    toleranceMillis / 1_000,
+                    Instant.ofEpochMilli(own.present()),
+                    LocalOverrides.PREFIX + DateTolerance.KEY);
         }
     }
 }

@@ -39,10 +39,6 @@ final class ProtocolWiring {
         return protocol;
     }
 
-    static DateWatch dateWatch(ReplicaContext context, Protocol protocol) {
-        return new DateWatch(context, protocol, context.parts().node.shared().clocks);
-    }
-
     private static ProtocolStart protocolStart(ReplicaContext context, ReplicaStart start) {
         OpenedLog log = context.opened();
         SnapshotMark state = ReplicaStart.protocolSnapshot(start.log(), start.restored());

@@ -14,6 +14,9 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
@@ -145,6 +148,51 @@ class DateTest {
 
         idle(Duration.ofSeconds(1));
         assertThat(seen).endsWith("past 2027-03-01T12:00:00.500Z");
+    }
+
+    @Test
+    void whatIsDueAtAnElectionWaitsForTheNextDateFromRevisionTenOn() {
+        assertThat(callsOfAnOverdueTimer(Revisions.CLUSTER_CLOCK - 1)).containsExactly("no date", NOON.toString());
+        assertThat(callsOfAnOverdueTimer(Revisions.CLUSTER_CLOCK)).containsExactly(NOON.toString());
+    }
+
+    /** The first entry and an election, which have no date, and then a proposal. The timer needs the date. */
+    private static List<String> callsOfAnOverdueTimer(int revision) {
+        List<String> calls = new ArrayList<>();
+        StateMachine overdue = new StateMachine() {
+            private long deadline;
+
+            @Override
+            public Bytes apply(Command command) {
+                return Bytes.EMPTY;
+            }
+
+            @Override
+            public Bytes query(Query query) {
+                return Bytes.EMPTY;
+            }
+
+            @Override
+            public long nextDeadline() {
+                return deadline;
+            }
+
+            @Override
+            public void expire(Expiry due) {
+                calls.add(due.hasDate() ? due.date().toString() : "no date");
+                deadline = due.hasDate() ? Long.MAX_VALUE : 1;
+            }
+        };
+        Settings settings = EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE);
+        GroupMachine group = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, settings, () -> overdue);
+        LogEntry first = LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS);
+        LogEntry elected = LogChain.append(first.hash(), 1, Batch.of(2, 0, 0, List.of()), TestGroup.CONTEXT);
+        group.apply(first);
+        group.apply(elected);
+        assertThat(group.nextDeadline()).as("the timer asks for the next batch").isLessThanOrEqualTo(1);
+        Batch proposed = Batch.of(3, MILLI, NOON.toEpochMilli(), List.of());
+        group.apply(LogChain.append(elected.hash(), 1, proposed, TestGroup.CONTEXT));
+        return calls;
     }
 
     @Test

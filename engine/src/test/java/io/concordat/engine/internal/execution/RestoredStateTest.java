@@ -50,6 +50,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The log of a stopped node is executed, and its state becomes that of a new cluster. */
 class RestoredStateTest {
@@ -173,6 +175,24 @@ class RestoredStateTest {
         assertThat(Restoration.read(restored.state().view())).isNull();
     }
 
+    @ParameterizedTest
+    @CsvSource({"9, ''", "10, 2027-01-15T08:00:00Z"})
+    void theSessionsOfTheLostClusterEndAtTheDateOfTheRestore(int revision, String date) throws Exception {
+        append(0, client.open(HOUR), client.commands(1, "before"));
+        Disk fresh = new InMemoryDisk();
+        SortedMap<Integer, Signer> voters = new TreeMap<>(Map.of(1, signer));
+        Restoration restoration = new Restoration(1_800_000_000_000_000L, false);
+        new RestoredGroup(
+                        origin,
+                        second.withRevision(revision),
+                        voters,
+                        replay(stored()).state(),
+                        restoration)
+                .writeTo(fresh, 1);
+
+        assertThat(said(replay(fresh))).startsWith("before ended" + date + " floor");
+    }
+
     @Test
     void aMachineThatFailsInRestoredDoesNotContinue() throws Exception {
         append(0, client.open(HOUR), client.commands(1, "before"));
@@ -291,7 +311,7 @@ class RestoredStateTest {
 
         @Override
         public void sessionEnded(Bytes session, Expiry at) {
-            note("ended");
+            note("ended" + (at.hasDate() ? at.date() : ""));
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.engine.internal.clocks.ClockMessage;
 import io.concordat.bytes.MalformedException;
 import io.concordat.crypto.Envelope;
 import io.concordat.transport.Frame;
@@ -64,6 +65,9 @@ public final class FakeTransport implements Transport {
 
     @Override
     public void send(int node, Lane lane, Frame frame) {
+        if (frame.group() == ClockMessage.GROUP) {
+            return; // Readings belong to no group, and promise nothing.
+        }
         try {
             sent.add(node + ":" + Envelope.parse(frame).body().toUtf8());
         } catch (MalformedException e) {

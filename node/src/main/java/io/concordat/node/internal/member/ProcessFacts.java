@@ -2,7 +2,6 @@ package io.concordat.node.internal.member;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.clocks.PeerClocks;
 import io.concordat.engine.internal.usage.NodeUsage;
 import io.concordat.net.NettyTransport;
 import io.concordat.runtime.internal.CertificateFacts;
@@ -14,12 +13,8 @@ import java.util.SortedMap;
 import java.util.function.LongSupplier;
 
 /** What the status reports of the process around a node. */
-record ProcessFacts(boolean tls, LastingParts parts, LongSupplier spareHeap, NodeUsage usage, PeerClocks clocks)
-        implements HostSetup.NodeFacts, CertificateFacts, NodeUsage.Facts, PeerClocks.Facts, ReaderFacts {
-    ProcessFacts(boolean tls, LastingParts parts, LongSupplier spareHeap, NodeUsage usage) {
-        this(tls, parts, spareHeap, usage, new PeerClocks(parts.runtime().clock()));
-    }
-
+record ProcessFacts(boolean tls, LastingParts parts, LongSupplier spareHeap, NodeUsage usage)
+        implements HostSetup.NodeFacts, CertificateFacts, NodeUsage.Facts, ReaderFacts {
     @Override
     public Optional<CertificateStatus> certificates() {
         return parts.transport() instanceof NettyTransport network

@@ -2,7 +2,6 @@ package io.concordat.node.internal.meters;
 
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
-import io.concordat.engine.internal.clocks.PeerClocks;
 import io.concordat.engine.internal.usage.NodeUsage;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -29,12 +28,10 @@ public final class MeterBindings {
 
     public MeterBindings(HostSetup setup, ReplicaHost host, NodeUsage usage, List<NodeGauge> gauges) {
         this.gauges = new ArrayList<>(gauges);
-        if (setup.facts() instanceof PeerClocks.Facts node) {
-            this.gauges.add(new NodeGauge(
-                    "clock.offset.seconds",
-                    "how far a recent leader's clock is ahead of this node's, for the one that is furthest off",
-                    () -> node.clocks().largestOffsetMillis() / 1e3));
-        }
+        this.gauges.add(new NodeGauge(
+                "clock.offset.seconds",
+                "how far the cluster's date is ahead of this node's clock",
+                () -> host.clockOffsetMillis() / 1e3));
         this.setup = setup;
         this.host = host;
         this.usage = usage;

@@ -163,9 +163,9 @@ public abstract class ForwardingProtocol
     }
 
     @Override
-    public void wallClock(long millis) {
+    public void dates(@Nullable Dates now) {
         if (delegate() instanceof ChecksDates checking) {
-            checking.wallClock(millis);
+            checking.dates(now);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.twins;
 
+import io.concordat.runtime.internal.ChecksDates;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
@@ -230,6 +231,9 @@ public final class Twins {
                 this.number = number;
                 this.member = member;
                 this.protocol = protocol;
+                if (protocol instanceof ChecksDates checking) {
+                    checking.dates(ChecksDates.Dates.exactly(number));
+                }
                 log.put(genesis.index(), genesis);
             }
 
