@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which dates this backup votes for. State machines read them, so a Byzantine primary must not choose them.
  *
- * <p>The rule: a new proposal is dropped if its date is further than the tolerance from the range of the voters' clocks.
- * A prepared batch has the vote of a correct backup, so one such backup has seen it at about its date. That stays true,
- * so a batch that a NEW-VIEW proposes again, or that is decided already, is not measured again.
+ * <p>The rule: a new proposal is dropped if its date is further than the tolerance from the range of the voters'
+ * clocks. A prepared batch has the vote of a correct backup, so one such backup has seen it at about its date. That
+ * stays true, so a batch that a NEW-VIEW proposes again, or that is decided already, is not measured again.
  *
  * <p>It is measured from the first sight of its digest, which fixes the date and the commands. So neither a busy state
  * machine nor a slow link uses up the tolerance, and a primary gains nothing by sending slowly. An empty batch is no

@@ -37,7 +37,9 @@ class OpenSlotsTest {
         int slots = 0;
         while (primary.protocol.proposable()) {
             primary.step(new Event.Proposed(
-                    ++slots, TestMember.DATE, Stream.generate(() -> write(bytes)).limit(8).toList()));
+                    ++slots,
+                    TestMember.DATE,
+                    Stream.generate(() -> write(bytes)).limit(8).toList()));
         }
         group.settle();
         assertThat(group.executed()).containsOnly(before + slots);

@@ -67,7 +67,10 @@ class PendingRequestsTest {
     @Test
     void aProposalAboveTheLimitOfABatchIsRejected() {
         Batch batch = Batch.of(
-                2, 1, TestMember.DATE, IntStream.range(0, 5).mapToObj(i -> large(i, 250_000)).toList());
+                2,
+                1,
+                TestMember.DATE,
+                IntStream.range(0, 5).mapToObj(i -> large(i, 250_000)).toList());
         Statement statement = TestSignatures.signed(Phase.PRE_PREPARE, 0, 2, batch.digest(TestSignatures.CONTEXT), 1);
 
         assertThat(group.deliverForged(new Flight(1, 2, new PrePrepare(statement, batch))))

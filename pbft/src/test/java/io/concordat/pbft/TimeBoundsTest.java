@@ -60,8 +60,9 @@ class TimeBoundsTest {
         TestGroup fresh = new TestGroup(4);
         fresh.settle();
         fresh.member(1).down = true;
-        for (Batch batch :
-                List.of(Batch.of(2, 0, TestMember.DATE, List.of(TestMember.request(1))), Batch.of(3, 30 * SECOND, TestMember.DATE, List.of()))) {
+        for (Batch batch : List.of(
+                Batch.of(2, 0, TestMember.DATE, List.of(TestMember.request(1))),
+                Batch.of(3, 30 * SECOND, TestMember.DATE, List.of()))) {
             Statement statement =
                     TestSignatures.signed(Phase.PRE_PREPARE, 0, batch.index(), batch.digest(TestSignatures.CONTEXT), 1);
             for (int backup = 2; backup <= 4; backup++) {

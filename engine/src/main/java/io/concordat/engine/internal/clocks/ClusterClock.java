@@ -11,13 +11,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The date of the cluster at one node, for all its groups. It keeps the newest {@link Reading} of each peer, and carries
- * it forward by the monotonic clock, so a date costs no message. An offset is a wall clock less this node's monotonic
- * clock, in milliseconds. Thread-safe.
+ * The date of the cluster at one node, for all its groups. It keeps the newest {@link Reading} of each peer, and
+ * carries it forward by the monotonic clock, so a date costs no message. An offset is a wall clock less this node's
+ * monotonic clock, in milliseconds. Thread-safe.
  *
- * <p>Unlike TigerBeetle's primary, a leader never waits for the clocks to agree, because most groups read no date. Under
- * Raft it continues from the last date on which a majority has agreed. Without one it takes the earliest clock, because
- * a timer that runs early cannot be undone.
+ * <p>Unlike TigerBeetle's primary, a leader never waits for the clocks to agree, because most groups read no date.
+ * Under Raft it continues from the last date on which a majority has agreed. Without one it takes the earliest clock,
+ * because a timer that runs early cannot be undone.
  */
 public final class ClusterClock {
     private static final long UNKNOWN = Long.MIN_VALUE;
@@ -125,8 +125,8 @@ public final class ClusterClock {
     }
 
     /**
-     * The monotonic clock stands still while a machine is suspended, so the readings are behind afterwards. The only sign
-     * is a forward jump of the wall clock. A clock that keeps jumping must not keep this node without a date.
+     * The monotonic clock stands still while a machine is suspended, so the readings are behind afterwards. The only
+     * sign is a forward jump of the wall clock. A clock that keeps jumping must not keep this node without a date.
      */
     private synchronized void forgetAfterJump(long own) {
         boolean jumped = own - lastOwn > JUMP;

@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.clocks;
 
 /**
- * What this node knows of a peer's wall clock: by how much it is ahead of this node's monotonic clock. The peer has read
- * its clock at some time between the question and the answer, so that is an interval as wide as the round trip. All
- * values are milliseconds, and times are on this node's monotonic clock.
+ * What this node knows of a peer's wall clock: by how much it is ahead of this node's monotonic clock. The peer has
+ * read its clock at some time between the question and the answer, so that is an interval as wide as the round trip.
+ * All values are milliseconds, and times are on this node's monotonic clock.
  */
 record Reading(long least, long most, long askedAt, long answeredAt) {
     /** Monotonic clocks differ in their pace by at most one part in this many, as leases assume too. */
@@ -24,8 +24,8 @@ record Reading(long least, long most, long askedAt, long answeredAt) {
     }
 
     /**
-     * The best guess of the peer's offset. It is this node's {@code own} unless the reading shows a difference, so a slow
-     * link between two right clocks adds no error.
+     * The best guess of the peer's offset. It is this node's {@code own} unless the reading shows a difference, so a
+     * slow link between two right clocks adds no error.
      */
     long offset(long own) {
         return own >= least - PRECISION && own <= most + PRECISION ? own : least + (most - least) / 2;

@@ -6,8 +6,9 @@ import java.util.Arrays;
 /**
  * The clocks of those voters that this node has heard from, and what follows from them. All values are milliseconds.
  *
- * <p>Under Raft, clocks that agree and belong to a majority of all voters include a right one, and the median lies among
- * them. Under PBFT, the f lowest and the f highest of at least 2f+1 clocks enclose only values between two right ones.
+ * <p>Under Raft, clocks that agree and belong to a majority of all voters include a right one, and the median lies
+ * among them. Under PBFT, the f lowest and the f highest of at least 2f+1 clocks enclose only values between two right
+ * ones.
  */
 final class VoterClocks {
     /** Clocks agree if they are at most this far apart. The alert rule has the same value. */
@@ -40,7 +41,9 @@ final class VoterClocks {
         return FaultModel.CRASH.quorum(voters);
     }
 
-    /** Of an even number of clocks, any value between the middle two is a median. This is the nearest to {@code own}. */
+    /**
+     * Of an even number of clocks, any value between the middle two is a median. This is the nearest to {@code own}.
+     */
     long median(long own) {
         return Math.max(sorted[(sorted.length - 1) / 2], Math.min(own, sorted[sorted.length / 2]));
     }

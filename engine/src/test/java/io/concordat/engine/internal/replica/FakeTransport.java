@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.replica;
 
-import io.concordat.engine.internal.clocks.ClockMessage;
 import io.concordat.bytes.MalformedException;
 import io.concordat.crypto.Envelope;
+import io.concordat.engine.internal.clocks.ClockMessage;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
 import io.concordat.transport.Transport.ClientReceiver;

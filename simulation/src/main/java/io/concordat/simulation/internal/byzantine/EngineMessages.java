@@ -11,6 +11,7 @@ import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.crypto.wire.EnvelopeWire.EnvelopeHeader;
 import io.concordat.crypto.wire.EnvelopeWire.SignedHeader;
+import io.concordat.engine.internal.clocks.ClockMessage;
 import io.concordat.engine.internal.epoch.EpochCodec;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.epoch.EpochMessage.Entries;
@@ -45,7 +46,7 @@ record EngineMessages(Envelope.Route route, Signer signer) implements MessageFie
             EnvelopeHeader header = EnvelopeHeader.parseFrom(outer.getHeader());
             boolean whole = header.getCluster().size() == GroupContext.CLUSTER_ID_LENGTH
                     && header.getGroup() >= 0
-                    && header.getGroup() < Integer.MAX_VALUE // that of shared heartbeats
+                    && header.getGroup() < ClockMessage.GROUP // readings and shared heartbeats belong to no group
                     && header.getEpoch() >= 0;
             return whole ? along(header, signer) : null;
         } catch (InvalidProtocolBufferException e) {

@@ -1,13 +1,38 @@
 package io.concordat.simulation.internal.byzantine;
 
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.clocks.ClockMessage.ClockAnswer;
 import io.concordat.protocol.Event;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
+import io.concordat.simulation.internal.byzantine.TamperingTransport.Changes;
+import io.concordat.transport.Frame;
 import java.time.Duration;
+import java.util.List;
 
-/** B47: a primary that gives some of its batches a false date: one that is seconds or a year off, or none. */
+/**
+ * B47: tells each peer another false clock. As the primary, it gives some of its batches a false date: one that is
+ * seconds or a year off, or none.
+ */
 final class FalseDate extends Behaviour {
     private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
     private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
+
+    @Override
+    Changes changes(HostSetup correct, ByzantineContext context, Runnable deviated) {
+        long[] errors = {YEAR_MILLIS, -HOUR_MILLIS, 40_000, -40_000, Long.MAX_VALUE};
+        return new Changes() {
+            @Override
+            public List<Frame> toNode(int node, Frame frame) {
+                ClockAnswer answer = ClockFrames.answerIn(frame);
+                if (answer == null) {
+                    return List.of(frame);
+                }
+                long lie = answer.wallMillis() + errors[Math.floorMod(node + answer.askedAt() / 3_000, errors.length)];
+                ClockAnswer forged = new ClockAnswer(answer.askedAt(), lie, lie);
+                return List.of(ClockFrames.instead(frame, forged, correct.signer()));
+            }
+        };
+    }
 
     @Override
     Event receive(Event event, ByzantineReplica replica) {

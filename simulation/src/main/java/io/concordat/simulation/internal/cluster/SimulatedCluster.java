@@ -1,13 +1,17 @@
 package io.concordat.simulation.internal.cluster;
 
+import io.concordat.batch.internal.BatchDate;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClientSetup;
 import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.crypto.Signer;
+import io.concordat.engine.internal.clocks.ClockMessage;
+import io.concordat.engine.internal.clocks.ClockMessage.ClockAnswer;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.simulation.internal.byzantine.ClockFrames;
 import io.concordat.simulation.internal.network.SimulatedNetwork.NetworkObserver;
 import io.concordat.simulation.internal.plan.HandoverStep;
 import io.concordat.simulation.internal.plan.SimulationPlan;
@@ -17,6 +21,7 @@ import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.simulation.internal.world.Configurations;
 import io.concordat.simulation.internal.world.SimulatedWorld;
+import io.concordat.simulation.internal.world.WallClocks;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientDialer;
 import java.util.ArrayList;
@@ -28,6 +33,7 @@ import java.util.stream.IntStream;
 
 /** Everything that one seed consists of: its world, and the nodes that come and go in it. */
 public final class SimulatedCluster extends SimulatedWorld implements NetworkObserver {
+    public final WallClocks clocks = new WallClocks(this);
     final Handshakes handshakes = new Handshakes(this);
     public final SimulatedEpochs epochs;
 
@@ -44,7 +50,7 @@ public final class SimulatedCluster extends SimulatedWorld implements NetworkObs
         network.admit(handshakes);
         this.epochs = new SimulatedEpochs(this, seed);
         for (int node = 1; node <= plan.nodes; node++) {
-            nodes.add(new SimulatedNode(node, this, epochs.history()));
+            nodes.add(new SimulatedNode(node, this, clocks, epochs.history()));
         }
     }
 
@@ -128,6 +134,11 @@ public final class SimulatedCluster extends SimulatedWorld implements NetworkObs
         time.fold(frame.length() * 64L + to);
         if (frame.kind() == Frame.Kind.PEER && frame.group() >= 0 && frame.group() < possibleGroups()) {
             node(from).monitor(frame.group()).messages.sent(to, frame);
+        } else if (frame.group() == ClockMessage.GROUP) {
+            ClockAnswer answer = ClockFrames.answerIn(frame);
+            if (answer != null) {
+                clocks.hasAgreedDate(from, answer.agreedMillis() != BatchDate.NONE);
+            }
         }
     }
 

@@ -107,7 +107,7 @@ public final class SimulatedEpochs {
             return;
         }
         cluster.byzantine.joins(number, newest().roster());
-        SimulatedNode node = new SimulatedNode(number, cluster, history);
+        SimulatedNode node = new SimulatedNode(number, cluster, cluster.clocks, history);
         cluster.nodes.add(node);
         cluster.tracer.line(number, "join", "epoch=" + history.epoch());
         // An empty disk is a state loss, and Byzantine replicas have used up that budget.

@@ -44,6 +44,7 @@ import io.concordat.simulation.internal.world.ByzantineCounts;
 import io.concordat.simulation.internal.world.Configurations;
 import io.concordat.simulation.internal.world.FaultCounts;
 import io.concordat.simulation.internal.world.SimulatedWorld;
+import io.concordat.simulation.internal.world.WallClocks;
 import io.concordat.transport.Transport;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -73,6 +74,7 @@ public final class SimulatedNode {
     private final List<ReplicaMonitor> monitors = new ArrayList<>();
     private final Map<Integer, MemberMachines> machines = new TreeMap<>();
     private final SimulatedWorld world;
+    private final WallClocks clocks;
     private final boolean byzantine;
     private final @Nullable MachineCpu cpu;
     private Incarnation incarnation;
@@ -88,7 +90,8 @@ public final class SimulatedNode {
     private boolean hasLostState;
 
     /** @param history in the files with which it is set up */
-    SimulatedNode(int number, SimulatedWorld world, EpochHistory history) {
+    SimulatedNode(int number, SimulatedWorld world, WallClocks clocks, EpochHistory history) {
+        this.clocks = clocks;
         this.number = number;
         this.world = world;
         this.clock = new NodeClock(world.time, world.random.nextLong() >>> 4);
@@ -99,7 +102,7 @@ public final class SimulatedNode {
         Costs costs = world.plan.costs;
         this.cpu = costs == null || byzantine ? null : new MachineCpu(world.time, world.plan.cores, costs);
         for (int group = 0; group < world.possibleGroups(); group++) {
-            monitors.add(new ReplicaMonitor(number, group, world, clock));
+            monitors.add(new ReplicaMonitor(number, group, world, clocks, clock));
         }
         this.monitor = monitors.get(SimulatedWorld.GROUP);
         this.disk = new SimulatedDisk(
@@ -345,6 +348,7 @@ public final class SimulatedNode {
         Incarnation next = new Incarnation(number, incarnation.number() + 1, name());
         cpu().ifPresent(own -> next.runOn(new BilledProcess(world.time, next, own)));
         incarnation = next;
+        clocks.hasAgreedDate(number, false);
         mayFail = byzantine || disk.faults().failNextSync;
         world.time.after(0, next, Activity.CONTROL, () -> boot(next));
     }

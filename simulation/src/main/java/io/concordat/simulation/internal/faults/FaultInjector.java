@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.faults;
 
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.DateTolerance;
+import io.concordat.change.internal.Revisions;
 import io.concordat.client.Administration;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.FaultKind;
@@ -215,12 +216,12 @@ public final class FaultInjector {
                 context.later(500, 8_000, () -> node.clock.late(cluster.plan.lateNanos));
             }
             case CLOCK_JUMP -> {
-                long day = 24 * 3_600_000;
-                node.clock.jumpWall(random.between(-day, day));
-                if (DateTolerance.isSet(cluster.first().settings())) {
-                    // Such a member does not vote, so lasting jumps would soon leave nothing else to test.
-                    context.later(500, 4_000, () -> node.clock.setWall(cluster.dateMillis()));
-                }
+                // Mostly the same clock, because the date is only checked while a minority is wrong.
+                List<Integer> wrong = cluster.clocks.wrong();
+                jumpClock(
+                        wrong.isEmpty() || random.chance(0.1)
+                                ? node
+                                : cluster.find(wrong.get(0)).orElse(node));
             }
             case CLOCK_DRIFT -> {
                 long most = random.chance(0.8) ? 1_000 : SeededSettings.MAX_DRIFT_PPM;
@@ -229,6 +230,16 @@ public final class FaultInjector {
             default -> throw new IllegalArgumentException(kind + " is not a fault of a process");
         }
         return true;
+    }
+
+    private void jumpClock(SimulatedNode node) {
+        long day = 24 * 3_600_000;
+        cluster.clocks.jump(node.number, node.clock, random.between(-day, day));
+        if (cluster.first().revision() < Revisions.CLUSTER_CLOCK
+                && DateTolerance.millis(cluster.first().settings()) != DateTolerance.OFF) {
+            // Such a member does not vote, so lasting jumps would soon leave nothing else to test.
+            context.later(500, 4_000, () -> node.clock.setWall(cluster.dateMillis()));
+        }
     }
 
     /** A Raft leader detects a pause that is longer than its election timeout, and omits it from cluster time. */

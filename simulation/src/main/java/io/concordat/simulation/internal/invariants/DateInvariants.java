@@ -2,38 +2,56 @@ package io.concordat.simulation.internal.invariants;
 
 import io.concordat.batch.Batch;
 import io.concordat.batch.internal.BatchDate;
+import io.concordat.bytes.Hash;
 import java.util.HashMap;
 import java.util.Map;
 
-/** With {@code pbft.date-tolerance}, a correct backup has received each executed batch at about its date. */
+/** Correct leaders stamp the right date, and a correct PBFT backup has seen each executed batch at about its date. */
 public final class DateInvariants {
     private final Checks checks;
+    /** When correct backups have seen a digest. Only looked up. */
+    private final Map<Hash, Seen> seen = new HashMap<>();
 
-    /** The least distance in milliseconds from the clock of a correct backup. Only looked up. */
-    private final Map<Proposal, Double> distances = new HashMap<>();
-
-    private record Proposal(long index, long wallMillis) {}
+    private record Seen(long earliest, long latest) {}
 
     DateInvariants(Checks checks) {
         this.checks = checks;
     }
 
-    /** A correct backup receives a proposal while its clock shows {@code clockMillis}. */
-    public void received(Batch batch, long clockMillis) {
-        double distance = Math.abs((double) batch.wallMillis() - clockMillis);
-        distances.merge(new Proposal(batch.index(), batch.wallMillis()), distance, Math::min);
+    /** A correct leader stamps {@code date}, and may be off by what {@code earliest} and {@code latest} allow. */
+    public void stamps(int node, long date, long earliest, long latest) {
+        checks.require(
+                date >= earliest && date <= latest,
+                "date-is-right",
+                () -> "node " + node + " proposes the date " + date + ", which is not between " + earliest + " and "
+                        + latest + ", although only a minority of the clocks is wrong");
     }
 
-    public void executes(int node, Batch batch, long toleranceMillis) {
-        if (batch.bundles().isEmpty() && batch.wallMillis() == BatchDate.NONE) {
+    public void called(int node, boolean withDate) {
+        checks.require(withDate, "every-call-has-a-date", () -> "node " + node + " calls its machine without a date");
+    }
+
+    /** A correct backup gets a proposal or its announcement, at a date between {@code earliest} and {@code latest}. */
+    public void sees(Hash digest, long earliest, long latest) {
+        seen.merge(
+                digest,
+                new Seen(earliest, latest),
+                (a, b) -> new Seen(Math.min(a.earliest(), b.earliest()), Math.max(a.latest(), b.latest())));
+    }
+
+    public void executes(int node, Batch batch, Hash digest, long toleranceMillis) {
+        long date = batch.wallMillis();
+        if (batch.bundles().isEmpty() && date == BatchDate.NONE) {
             return; // It begins an epoch, or fills a gap after a view change.
         }
-        double distance =
-                distances.getOrDefault(new Proposal(batch.index(), batch.wallMillis()), Double.POSITIVE_INFINITY);
+        Seen when = seen.get(digest);
         checks.require(
-                distance <= toleranceMillis,
+                when != null
+                        && BatchDate.isDate(date)
+                        && date >= when.earliest() - toleranceMillis
+                        && date - toleranceMillis <= when.latest(),
                 "date-within-tolerance",
-                () -> "node " + node + " executes batch " + batch.index() + " with the date " + batch.wallMillis()
-                        + ", which was at least " + distance + " ms from the clock of each correct backup");
+                () -> "node " + node + " executes batch " + batch.index() + " with the date " + date
+                        + ", which is more than " + toleranceMillis + " ms from that of the correct backups: " + when);
     }
 }

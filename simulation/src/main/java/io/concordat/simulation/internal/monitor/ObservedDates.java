@@ -1,0 +1,67 @@
+package io.concordat.simulation.internal.monitor;
+
+import io.concordat.batch.Batch;
+import io.concordat.batch.GroupContext;
+import io.concordat.bytes.Hash;
+import io.concordat.change.internal.DateTolerance;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.Revisions;
+import io.concordat.pbft.PbftMessage.PrePrepare;
+import io.concordat.pbft.internal.Announcement;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.ProtocolStart;
+import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.simulation.internal.invariants.DateInvariants;
+import io.concordat.simulation.internal.world.WallClocks;
+
+/** Passes the dates that one correct replica stamps, sees and executes in one epoch to the {@link DateInvariants}. */
+final class ObservedDates {
+    private final WallClocks clocks;
+    private final DateInvariants invariants;
+    private final Clock own;
+    private final int node;
+    private final GroupContext context;
+    private final boolean ofCluster;
+    private final long toleranceMillis;
+
+    ObservedDates(WallClocks clocks, DateInvariants invariants, Clock own, ProtocolStart start, boolean pbft) {
+        this.clocks = clocks;
+        this.invariants = invariants;
+        this.own = own;
+        this.node = start.self();
+        this.context = start.context();
+        this.ofCluster = EpochSettings.decode(start.settings()).revision() >= Revisions.CLUSTER_CLOCK;
+        this.toleranceMillis = pbft ? DateTolerance.millis(start.settings()) : DateTolerance.OFF;
+    }
+
+    void stepped(Event event) {
+        if (event instanceof Event.Proposed proposed && ofCluster && clocks.tolerable()) {
+            long error = clocks.errorMillis();
+            // A Raft leader without an agreed date takes the earliest clock.
+            boolean mayLag = toleranceMillis == DateTolerance.OFF && !clocks.hasAgreedDate(node);
+            invariants.stamps(
+                    node,
+                    proposed.wallMillis(),
+                    mayLag ? 1 : clocks.rightMillis() - error,
+                    clocks.rightMillis() + error);
+        } else if (event instanceof Event.Received received && toleranceMillis != DateTolerance.OFF) {
+            if (received.message() instanceof PrePrepare proposal) {
+                sees(proposal.statement().digest());
+            } else if (received.message() instanceof Announcement announcement) {
+                sees(announcement.digest());
+            }
+        }
+    }
+
+    private void sees(Hash digest) {
+        long date = ofCluster ? clocks.rightMillis() : own.wallMillis();
+        long error = ofCluster ? clocks.errorMillis() : 0;
+        invariants.sees(digest, date - error, date + error);
+    }
+
+    void executes(Batch batch) {
+        if (toleranceMillis != DateTolerance.OFF && (!ofCluster || clocks.tolerable())) {
+            invariants.executes(node, batch, batch.digest(context), toleranceMillis);
+        }
+    }
+}
