@@ -10,7 +10,7 @@ public final class DateTolerance {
     public static final String KEY = "pbft.date-tolerance";
     public static final long OFF = Long.MAX_VALUE;
 
-    public static final String RECOMMENDED = "30s";
+    public static final String DEFAULT = "30s";
 
     private DateTolerance() {}
 
@@ -20,6 +20,6 @@ public final class DateTolerance {
         // Without the cluster's clock, a default would let wrong clocks stop a group.
         boolean applies =
                 !local.text(KEY, "").isEmpty() || EpochSettings.decode(settings).revision() >= Revisions.CLUSTER_CLOCK;
-        return applies ? local.durationNanos(KEY, RECOMMENDED) / 1_000_000 : OFF;
+        return applies ? local.durationNanos(KEY, DEFAULT) / 1_000_000 : OFF;
     }
 }

@@ -141,7 +141,7 @@ public final class SeededSettings {
     public static Settings withDateTolerance(Settings drawn, SimulationPlan plan, long seed) {
         TreeMap<String, String> values = new TreeMap<>(drawn.values());
         if (plan.varied && plan.byzantineNodes > 0 && new SeededRandom(seed ^ DATE_SEED).chance(0.5)) {
-            values.putIfAbsent(DateTolerance.KEY, DateTolerance.RECOMMENDED);
+            values.putIfAbsent(DateTolerance.KEY, DateTolerance.DEFAULT);
         }
         return Settings.of(values);
     }
