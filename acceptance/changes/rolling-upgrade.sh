@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# Shows: nodes of a release from 0.2 to 0.13 are upgraded one by one, and no command fails; needs the git history or `RELEASE_HOME`
+# Shows: nodes of a release from 0.2 to 0.14 are upgraded one by one, and no command fails; needs the git history or `RELEASE_HOME`
 # Scale: 1
 #
 # The nodes of a release are replaced by this build one by one, and `upgrade` follows. A bench of the release and one of
 # this build run meanwhile: no command fails. The release is built from the history, unless RELEASE_HOME names a
 # checkout or an unpacked archive of it.
-#   [RELEASE=0.13|0.12|0.11|0.10|0.9|0.8|0.7|0.6|0.5|0.4|0.3|0.2] [RELEASE_HOME=DIR] [PROTOCOLS="raft pbft"] acceptance/run rolling-upgrade
+#   [RELEASE=0.14|0.13|0.12|0.11|0.10|0.9|0.8|0.7|0.6|0.5|0.4|0.3|0.2] [RELEASE_HOME=DIR] [PROTOCOLS="raft pbft"] acceptance/run rolling-upgrade
 . "$(dirname "$0")/../lib/lib.sh"
 . "$ROOT/acceptance/lib/changes.sh"
 WARMUP=$(scaled 10 2)
-RELEASE=${RELEASE:-0.13}
-[[ $RELEASE = 0.[2-9] || $RELEASE = 0.1[0-3] ]] || { say "RELEASE is one of 0.2 to 0.13, not $RELEASE"; exit 2; }
+RELEASE=${RELEASE:-0.14}
+[[ $RELEASE = 0.[2-9] || $RELEASE = 0.1[0-4] ]] || { say "RELEASE is one of 0.2 to 0.14, not $RELEASE"; exit 2; }
 read -r commit revision < <(tr -d '`' < "$ROOT/docs/operate/upgrade.md" \
   | awk -F ' *[|] *' -v release="$RELEASE" '$2 == release "" { print $3, $5; exit }')
 if [ -z "${RELEASE_HOME:-}" ]; then
@@ -53,7 +53,7 @@ restart() {
 
 # Only node 1 still runs the release.
 while_mixed() {
-  [ "$revision" = "$NEWEST" ] || expect "$protocol: the upgrade is held back" is_refused c upgrade --dry-run --strict
+  [ "$revision" = "$NEWEST" ] || expect "$protocol: the upgrade is held back" is_refused c upgrade --dry-run
   if [ "$RELEASE" = 0.2 ]; then
     expect "$protocol: upgrade is refused" is_refused c upgrade
   else
@@ -82,7 +82,7 @@ for protocol in ${PROTOCOLS:-raft pbft}; do
     [ "$node" = 1 ] && while_mixed
     restart "$node" "$THIS" "$CONCORDAT"
   done
-  expect "$protocol: upgrade" c upgrade --strict
+  expect "$protocol: upgrade" c upgrade
   expect "$protocol: all nodes run engine revision $NEWEST" soon all_in_newest_revision
 
   end_load "$protocol" 1

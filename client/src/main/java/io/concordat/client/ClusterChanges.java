@@ -583,11 +583,18 @@ public final class ClusterChanges {
     /**
      * Activates the newest engine revision and the newest versions of services and state machines that all voters have.
      * A cluster in epoch 0 leaves it also if there is nothing newer, so releases that cannot change no longer start.
+     * It fails with WRONG_VERSION if anything is {@linkplain UpgradePlan#heldBack held back}, unless an option permits
+     * that.
      */
-    public CompletableFuture<Configuration> upgrade(Duration timeout) {
+    public CompletableFuture<Configuration> upgrade(Duration timeout, UpgradeOption... options) {
+        List<UpgradeOption> chosen = List.of(options);
         Set<String> warned = new TreeSet<>();
         return run(timeout, (next, survey) -> {
-            Configuration upgraded = new CommonVersions(survey).upgraded(next);
+            UpgradePlan plan = new CommonVersions(survey).plan(next, chosen.contains(UpgradeOption.FORCE));
+            if (!chosen.contains(UpgradeOption.PARTIAL)) {
+                plan.requireComplete();
+            }
+            Configuration upgraded = plan.upgraded();
             UpgradeRisks.between(next, upgraded).stream()
                     .filter(warned::add)
                     .forEach(Logs.of(ClusterChanges.class)::warn);
@@ -600,10 +607,11 @@ public final class ClusterChanges {
      * It needs all voters, as an upgrade does: it fails with NO_QUORUM if one does not answer, and with WRONG_VERSION
      * if one runs a release that cannot change.
      */
-    public CompletableFuture<UpgradePlan> planUpgrade(Duration timeout) {
+    public CompletableFuture<UpgradePlan> planUpgrade(Duration timeout, UpgradeOption... options) {
+        boolean force = List.of(options).contains(UpgradeOption.FORCE);
         // One survey must end before the timeout, so that the failure can name the silent voters.
         return within(timeout, deadline -> answered(Durations.nanos(timeout) / 2, deadline)
-                .thenApply(CommonVersions::plan));
+                .thenApply(survey -> CommonVersions.plan(survey, force)));
     }
 
     /** The release of {@code node}, and the code that it runs and could run. Any client may call it. */
@@ -616,10 +624,12 @@ public final class ClusterChanges {
         }));
     }
 
-    /** Names each revision or version that {@link #upgrade} cannot activate, and the answering voters that lack it. */
+    /** Names each revision or version that {@link #upgrade} cannot activate, and why, by the voters that answer. */
     public CompletableFuture<List<String>> heldBack(Duration timeout) {
-        return within(timeout, deadline -> answered(GRACE_NANOS, deadline)
-                .thenApply(survey -> new CommonVersions(survey).heldBack(survey.configuration())));
+        return within(
+                timeout, deadline -> answered(GRACE_NANOS, deadline).thenApply(survey -> new CommonVersions(survey)
+                        .plan(survey.configuration(), false)
+                        .heldBack()));
     }
 
     private CompletableFuture<Configuration> run(Duration timeout, RunningChange.Edit edit) {

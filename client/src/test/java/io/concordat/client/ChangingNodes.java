@@ -25,6 +25,7 @@ import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
+import io.concordat.change.internal.Objection;
 import io.concordat.change.internal.Proposal;
 import io.concordat.client.FakeNodes.Arrived;
 import io.concordat.client.internal.KnownEpochs;
@@ -35,6 +36,7 @@ import io.concordat.crypto.Verifier;
 import io.concordat.crypto.Verifier.CachingVerifier;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.feed.internal.FeedPage;
+import io.concordat.memory.internal.MemoryReport;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.transport.Frame;
 import io.concordat.transport.wire.ClientWire;
@@ -92,6 +94,7 @@ final class ChangingNodes {
         boolean oldRelease;
         String release = "";
         int revision = 2;
+        List<Objection> objections = List.of();
         /** The epoch that it names instead of the true one; then it also answers everything, with false results. */
         long claims = -1;
 
@@ -341,7 +344,7 @@ final class ChangingNodes {
                 .forEach(group ->
                         groups.put(group.id(), new NodeReport.Progress(present.epoch(), settles, node.applied, "")));
         Abilities code = new Abilities(node.revision, new TreeMap<>(Map.of("counter", node.versions)), new TreeMap<>());
-        return new NodeReport(number, node.files.apply(present), 0, code, groups);
+        return new NodeReport(number, node.files.apply(present), 0, code, groups, MemoryReport.NONE, node.objections);
     }
 
     private void execute(Arrived what, Bundle bundle) throws MalformedException {

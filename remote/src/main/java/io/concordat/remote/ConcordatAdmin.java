@@ -26,6 +26,7 @@ import io.concordat.client.MemberAddress;
 import io.concordat.client.MemberProgress;
 import io.concordat.client.NodeVersions;
 import io.concordat.client.PendingChange;
+import io.concordat.client.UpgradeOption;
 import io.concordat.client.UpgradePlan;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
@@ -523,14 +524,24 @@ public final class ConcordatAdmin implements AutoCloseable {
         return await(changes.addServices(group, services, timeout));
     }
 
-    /** As {@link ClusterChanges#upgrade}. */
+    /** Activates all that is newer. If anything is held back, it activates nothing, and throws with WRONG_VERSION. */
     public Configuration upgrade() {
         return await(changes.upgrade(timeout));
     }
 
-    /** As {@link ClusterChanges#planUpgrade}. */
+    /** As {@link ClusterChanges#upgrade}. */
+    public Configuration upgrade(UpgradeOption... options) {
+        return await(changes.upgrade(timeout, options));
+    }
+
+    /** What is newer, and what is held back. It changes nothing. */
     public UpgradePlan planUpgrade() {
         return await(changes.planUpgrade(timeout));
+    }
+
+    /** As {@link ClusterChanges#planUpgrade}. */
+    public UpgradePlan planUpgrade(UpgradeOption... options) {
+        return await(changes.planUpgrade(timeout, options));
     }
 
     /** As {@link ClusterChanges#versions}. */

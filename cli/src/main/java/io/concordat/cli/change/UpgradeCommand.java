@@ -3,15 +3,15 @@ package io.concordat.cli.change;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.UpgradeRisks;
 import io.concordat.change.internal.VersionOrder;
-import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.cli.internal.Warnings;
 import io.concordat.client.ClientException;
+import io.concordat.client.UpgradeOption;
 import io.concordat.client.UpgradePlan;
-import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import io.concordat.remote.ConcordatAdmin;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,25 +25,35 @@ import picocli.CommandLine.Option;
         description = {
             "Activate the newest engine revision, and the newest versions of services and state machines,"
                     + " that all voters have. First install the new release node by node. The command cannot be"
-                    + " undone. A revision or version that only some voters have is held back, and a note names the"
-                    + " voters that lack it.",
+                    + " undone. A revision or version that only some voters have is held back, and so is a revision that"
+                    + " refuses what a state machine does. The command then names the cause, and activates nothing.",
             ""
         },
         footer = {
             "",
             "Examples:",
             "  concordat upgrade --cluster my",
-            "  concordat upgrade --dry-run --strict     is anything held back?",
+            "  concordat upgrade --dry-run     is anything held back?",
             "",
             "Exit status: 0 active, also if nothing was newer, 3 a voter does not answer, 4 it may still take effect,"
-                    + " 8 a node runs a release that cannot change, or with --strict something is held back."
+                    + " 8 a node runs a release that cannot change, or something is held back."
         })
 public final class UpgradeCommand implements Runnable {
     @Option(names = "--dry-run", description = "Change nothing; show what would be active and what is held back.")
     private boolean dryRun;
 
-    @Option(names = "--strict", description = "If anything is held back, activate nothing and exit with 8.")
+    @Option(
+            names = "--strict",
+            negatable = true,
+            defaultValue = "true",
+            fallbackValue = "true",
+            description = "With --no-strict, activate whatever is not held back, and exit with 0.")
     private boolean strict;
+
+    @Option(
+            names = "--force",
+            description = "Activate the newest revision even if it refuses what a state machine does.")
+    private boolean force;
 
     @Mixin
     private ChangeOptions options = new ChangeOptions();
@@ -56,9 +66,9 @@ public final class UpgradeCommand implements Runnable {
     @Override
     public void run() {
         if (dryRun) {
-            UpgradePlan plan = options.apply(ConcordatAdmin::planUpgrade);
+            UpgradePlan plan = options.apply(admin -> admin.planUpgrade(chosen()));
             show(plan);
-            judge(plan.heldBack());
+            judge(plan);
             return;
         }
         Upgraded done = options.apply(this::upgrade);
@@ -83,10 +93,10 @@ public final class UpgradeCommand implements Runnable {
 
     private Upgraded upgrade(ConcordatAdmin admin) {
         if (strict) {
-            judge(admin.planUpgrade().heldBack());
+            judge(admin.planUpgrade(chosen()));
         }
         Configuration before = admin.configuration();
-        Configuration now = admin.upgrade();
+        Configuration now = admin.upgrade(chosen());
         UpgradeRisks.between(before, now).forEach(warnings);
         try {
             List<String> heldBack = admin.heldBack();
@@ -99,15 +109,17 @@ public final class UpgradeCommand implements Runnable {
         }
     }
 
-    private void judge(List<String> heldBack) {
-        if (strict && !heldBack.isEmpty()) {
-            throw new CommandFailed(
-                            ErrorCode.WRONG_VERSION,
-                            "the upgrade is held back, and nothing was changed: " + String.join("; ", heldBack),
-                            "the same revision and versions on all voters")
-                    .next("Restart these nodes with the new build, and repeat the command.");
+    private UpgradeOption[] chosen() {
+        return Arrays.stream(UpgradeOption.values())
+                .filter(option -> option == UpgradeOption.FORCE ? force : !strict)
+                .toArray(UpgradeOption[]::new);
+    }
+
+    private void judge(UpgradePlan plan) {
+        if (strict) {
+            plan.requireComplete();
         }
-        note(heldBack);
+        note(plan.heldBack());
     }
 
     private static void note(List<String> sentences) {

@@ -6,6 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.memory.internal.MemoryReport;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -15,7 +16,7 @@ import java.util.TreeMap;
  * @param configuration in which its group 0 runs; in epoch 0, what its own files say
  * @param clusterNanos the time of the last batch that group 0 has executed here
  * @param groups by their numbers
- * @param memory comes last, where clients of release 0.6 and older ignore it
+ * @param objections come last, where clients of release 0.14 ignore them
  */
 public record NodeReport(
         int node,
@@ -23,7 +24,8 @@ public record NodeReport(
         long clusterNanos,
         Abilities abilities,
         SortedMap<Integer, Progress> groups,
-        MemoryReport memory) {
+        MemoryReport memory,
+        List<Objection> objections) {
     /** As release 0.6 and older report. */
     public NodeReport(
             int node,
@@ -31,7 +33,7 @@ public record NodeReport(
             long clusterNanos,
             Abilities abilities,
             SortedMap<Integer, Progress> groups) {
-        this(node, configuration, clusterNanos, abilities, groups, MemoryReport.NONE);
+        this(node, configuration, clusterNanos, abilities, groups, MemoryReport.NONE, List.of());
     }
 
     /**
@@ -58,7 +60,7 @@ public record NodeReport(
             to.u32(each.getKey()).u64(group.epoch()).flag(group.settled()).u64(group.appliedIndex());
             to.sized(Bytes.utf8(group.waiting()));
         });
-        return memory.encode(out).toBytes();
+        return memory.encode(out).list(objections, Objection::encode).toBytes();
     }
 
     public static NodeReport decode(ByteReader in) throws MalformedException {
@@ -68,7 +70,8 @@ public record NodeReport(
                 in.u64(),
                 Abilities.decode(in),
                 groups(in),
-                MemoryReport.decode(in));
+                MemoryReport.decode(in),
+                in.remaining() == 0 ? List.of() : in.list(Objection.LEAST_BYTES, Objection::decode));
     }
 
     private static SortedMap<Integer, Progress> groups(ByteReader in) throws MalformedException {

@@ -24,15 +24,13 @@ public record MemoryReport(long heap, long keptChanges, SortedMap<Integer, Group
     public static final long UNCHECKED = 1L << 55;
 
     public ByteWriter encode(ByteWriter out) {
-        return equals(NONE)
-                ? out
-                : out.u64(heap).u64(keptChanges).list(groups.entrySet(), (each, to) -> {
-                    GroupUse use = each.getValue();
-                    to.u32(each.getKey()).u64(use.state());
-                    to.list(use.ofKeys().entrySet(), (key, list) -> list.sized(key.getKey())
-                            .u64(key.getValue()));
-                    to.u64(use.ofEtcd());
-                });
+        return out.u64(heap).u64(keptChanges).list(groups.entrySet(), (each, to) -> {
+            GroupUse use = each.getValue();
+            to.u32(each.getKey()).u64(use.state());
+            to.list(use.ofKeys().entrySet(), (key, list) -> list.sized(key.getKey())
+                    .u64(key.getValue()));
+            to.u64(use.ofEtcd());
+        });
     }
 
     public static MemoryReport decode(ByteReader in) throws MalformedException {

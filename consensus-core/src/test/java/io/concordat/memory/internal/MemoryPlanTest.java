@@ -22,6 +22,7 @@ import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.NodeReport;
+import io.concordat.change.internal.Objection;
 import io.concordat.config.Settings;
 import io.concordat.config.internal.AgreedLimits;
 import io.concordat.runtime.internal.PeerAccount;
@@ -361,12 +362,15 @@ class MemoryPlanTest {
         Configuration first = cluster("raft", Settings.NONE);
         Abilities code = new Abilities(6, new TreeMap<>(), new TreeMap<>());
         MemoryReport memory = report(512, new GroupUse(3, Map.of(KEY, 2L), 1));
-        Bytes old = new NodeReport(1, first, 0, code, new TreeMap<>()).encode();
-        Bytes whole = new NodeReport(1, first, 0, code, new TreeMap<>(), memory).encode();
+        List<Objection> objections = List.of(new Objection(1, "2", 10, "a mistake"));
+        NodeReport report = new NodeReport(1, first, 0, code, new TreeMap<>(), memory, objections);
+        Bytes whole = report.encode();
+        assertThat(ByteReader.all(whole, NodeReport::decode)).isEqualTo(report);
 
-        assertThat(whole.slice(0, old.length())).isEqualTo(old);
-        assertThat(ByteReader.all(old, NodeReport::decode).memory()).isEqualTo(MemoryReport.NONE);
-        assertThat(ByteReader.all(whole, NodeReport::decode).memory()).isEqualTo(memory);
+        int ofObjections = 4 + 16 + "2a mistake".length();
+        NodeReport ofRelease = ByteReader.all(whole.slice(0, whole.length() - ofObjections), NodeReport::decode);
+        assertThat(ofRelease.memory()).isEqualTo(memory);
+        assertThat(ofRelease.objections()).isEmpty();
     }
 
     @Test

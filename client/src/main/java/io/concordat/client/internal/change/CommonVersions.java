@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the newest code that all voters report. A voter without a report checks the choice when it is asked. */
@@ -35,7 +36,7 @@ public final class CommonVersions {
     }
 
     /** Throws unless every voter has reported, because a silent one may have any versions. */
-    public static UpgradePlan plan(Survey survey) {
+    public static UpgradePlan plan(Survey survey, boolean force) {
         SortedMap<Integer, ClientException> missing = new TreeMap<>(survey.failures());
         missing.keySet().removeIf(node -> survey.roster().voter(node).isEmpty());
         CommonVersions common = new CommonVersions(survey);
@@ -46,11 +47,25 @@ public final class CommonVersions {
                     "an upgrade needs the reports of all voters" + Survey.listed(missing, survey.history()));
         }
         Configuration present = survey.configuration();
-        return new UpgradePlan(present, common.upgraded(present), common.heldBack(present));
+        return common.plan(present, force);
+    }
+
+    /** By the voters that have reported. With {@code force}, {@link Objections} do not count. */
+    public UpgradePlan plan(Configuration present, boolean force) {
+        Configuration newest = newest(present);
+        if (force) {
+            return new UpgradePlan(present, newest, lacking(present));
+        }
+        Objections objections = new Objections(survey, present.revision());
+        return new UpgradePlan(
+                present,
+                newest.withRevision(objections.permitted(newest)),
+                Stream.concat(lacking(present).stream(), objections.against(newest).stream())
+                        .toList());
     }
 
     /** No version goes back. */
-    public Configuration upgraded(Configuration present) {
+    private Configuration newest(Configuration present) {
         int revision =
                 voters.values().stream().mapToInt(Abilities::revision).min().orElse(0);
         Configuration next = present.withRevision(Math.max(revision, present.revision()));
@@ -78,7 +93,7 @@ public final class CommonVersions {
     }
 
     /** A sentence for each revision and version that is newer than the active one, and that only some voters have. */
-    public List<String> heldBack(Configuration present) {
+    private List<String> lacking(Configuration present) {
         SortedSet<String> sentences = new TreeSet<>();
         for (Abilities voter : voters.values()) {
             List<Integer> without = without(other -> other.revision() >= voter.revision());

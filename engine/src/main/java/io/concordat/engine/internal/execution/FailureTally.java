@@ -3,7 +3,9 @@ package io.concordat.engine.internal.execution;
 import io.concordat.runtime.internal.Logs;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** What has gone wrong in the state machine of a group at this node. No result depends on it. Thread-safe. */
 public final class FailureTally {
@@ -13,9 +15,22 @@ public final class FailureTally {
     /** Each reason why a command could not be decoded, with the index of the first such command. */
     private final Map<String, Long> reasons = new LinkedHashMap<>();
 
+    private @Nullable Misuse misuse;
     private long undecodable;
     private long failedCalls;
     private String lastFailure = "";
+
+    /** A mistake of that version, which the active engine revision lets pass. */
+    public record Misuse(String version, String mistake) {}
+
+    synchronized void tolerated(Misuse newest) {
+        misuse = newest;
+    }
+
+    /** The newest one since this node has started. */
+    public synchronized Optional<Misuse> misuse() {
+        return Optional.ofNullable(misuse);
+    }
 
     synchronized void failed(MachineFailure failure, long index) {
         failedCalls++;

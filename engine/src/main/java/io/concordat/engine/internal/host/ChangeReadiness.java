@@ -9,8 +9,10 @@ import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.NodeReport;
+import io.concordat.change.internal.Objection;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
+import io.concordat.change.internal.Revisions;
 import io.concordat.change.internal.SlowOpening;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.HostSetup;
@@ -23,6 +25,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;
 import io.concordat.memory.internal.GroupUse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -51,6 +54,7 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
         Configuration present = groups.configuration();
         SortedMap<Integer, NodeReport.Progress> progress = new TreeMap<>();
         SortedMap<Integer, GroupUse> uses = new TreeMap<>();
+        List<Objection> objections = new ArrayList<>();
         long clusterNanos = 0;
         for (GroupHost group : groups.all()) {
             Replica replica = group.current.get();
@@ -67,6 +71,13 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
                                     replica.settled(),
                                     replica.applier.applied(),
                                     waiting));
+            group.parts
+                    .counters
+                    .failures
+                    .misuse()
+                    .map(seen ->
+                            new Objection(group.parts.id, seen.version(), Revisions.REFUSED_MISUSE, seen.mistake()))
+                    .ifPresent(objections::add);
             uses.put(group.parts.id, replica == null ? GroupUse.NONE : replica.applier.gauges.room.use());
             clusterNanos =
                     replica != null && group.parts.id == 0 ? replica.applier.gauges.clusterNanos() : clusterNanos;
@@ -77,7 +88,8 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
                 clusterNanos,
                 node.epochs().abilities(),
                 progress,
-                node.epochs().memory(uses));
+                node.epochs().memory(uses),
+                objections);
     }
 
     /** Empty if the group is ready. A state loss is no obstacle: a change that concerns the group ends it. */

@@ -44,6 +44,12 @@ class TextBoundsTest {
     }
 
     @Test
+    void fromRevisionTenOnACommandFailsAgain() {
+        assertThat(count(AFTER_TEXT, 9)).isEqualTo("2");
+        assertThat(count(AFTER_TEXT, 10)).isEqualTo("FAILED");
+    }
+
+    @Test
     void theHighestCharacterServesAsAnOpenEnd() {
         assertThat(count(KeyRange.all().before("\uffff"), 9)).isEqualTo("2");
     }

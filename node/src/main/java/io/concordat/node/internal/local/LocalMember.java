@@ -43,12 +43,14 @@ final class LocalMember extends HostedNode {
     private final LocalEpochs epochs;
     private final LocalClients clients;
     private final NodeShutdown shutdown;
+    private final CompletableFuture<String> failure;
 
     /** What is not the same for all members. */
     record Own(int id, MachineCatalog machines, NodeKeys keys, Disk disk, NodeStores stores) {}
 
-    private LocalMember(LocalSetup local, LocalEpochs epochs) throws StartRefused {
+    private LocalMember(LocalSetup local, LocalEpochs epochs, CompletableFuture<String> failure) throws StartRefused {
         super(epochs, local.changes());
+        this.failure = failure;
         this.local = local;
         this.epochs = epochs;
         this.clients = new LocalClients(local, epochs.known(), epochs.parts.runtime(), callbacks);
@@ -81,7 +83,7 @@ final class LocalMember extends HostedNode {
                     local.first(), own.machines(), own.disk(), site.known().epoch() > 0);
             epochs = new LocalEpochs(parts, first, site, local.network());
             epochs.begin();
-            member = new LocalMember(local, epochs);
+            member = new LocalMember(local, epochs, failure);
         } catch (IOException | StartRefused | RuntimeException e) {
             NodeShutdown.closeEach(epochs, runtime, own.stores(), own.disk()::abandon);
             throw refused(e);
@@ -93,7 +95,7 @@ final class LocalMember extends HostedNode {
             member.clients.connect();
             epochs.onChange(member::followEpoch);
             if (member.newest().roster().members().size() == 1) {
-                member.awaitReplay(failure, ConfigKeys.duration(local.settings(), "client.timeout"));
+                member.awaitReplay(ConfigKeys.duration(local.settings(), "client.timeout"));
             }
         } catch (StartRefused | RuntimeException | Error e) {
             member.close();
@@ -112,14 +114,19 @@ final class LocalMember extends HostedNode {
         return epochs.known();
     }
 
+    /** Completes when the log is executed, or this member has failed. */
+    CompletableFuture<?> replayEnded() {
+        return CompletableFuture.anyOf(failure, host.replayed());
+    }
+
     ClusterChanges changes() {
         return clients.changes();
     }
 
     /** A longer replay continues after the first commands; a failed one is reported to the caller now. */
-    private void awaitReplay(CompletableFuture<String> failure, Duration timeout) throws StartRefused {
+    private void awaitReplay(Duration timeout) throws StartRefused {
         try {
-            CompletableFuture.anyOf(failure, host.replayed()).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            replayEnded().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
             return;
         } catch (InterruptedException e) {
