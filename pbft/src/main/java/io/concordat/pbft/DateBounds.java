@@ -5,9 +5,9 @@ import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.Hash;
 import io.concordat.change.internal.DateTolerance;
 import io.concordat.pbft.Certificates.Statement;
+import io.concordat.runtime.internal.ChecksDates;
 import io.concordat.runtime.internal.ChecksDates.Dates;
 import io.concordat.runtime.internal.ChecksDates.Misdated;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +33,11 @@ final class DateBounds {
     /** By slot. */
     private final SortedMap<Long, Sight> sights = new TreeMap<>();
 
+    /**
+     * False within a wrapper that hides {@link ChecksDates} from the engine. Waiting for a date would stop the group.
+     */
+    private boolean shown;
+
     private @Nullable Dates dates;
     private @Nullable Misdated misdated;
 
@@ -44,12 +49,13 @@ final class DateBounds {
     }
 
     void dates(@Nullable Dates now) {
+        shown = true;
         dates = now;
     }
 
     /** Without a date, this replica neither proposes nor judges. */
     boolean known() {
-        return dates != null;
+        return dates != null || !shown;
     }
 
     /** The date for a batch that this primary makes by itself. */
@@ -78,7 +84,10 @@ final class DateBounds {
     /** Why this backup does not vote for the new {@code batch}; null if it may. */
     @Nullable
     String validate(Statement proposal, Batch batch) {
-        Dates range = Objects.requireNonNull(dates);
+        Dates range = dates;
+        if (range == null) {
+            return null;
+        }
         long date = batch.wallMillis();
         if (toleranceMillis == DateTolerance.OFF) {
             // date() would throw in a command, which stops every member whose machine cannot undo its writes.

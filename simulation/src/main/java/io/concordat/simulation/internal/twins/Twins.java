@@ -6,7 +6,6 @@ import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.batch.internal.AdmittedForward;
-import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -29,7 +28,6 @@ import io.concordat.protocol.ProtocolStart.ConfigurationAt;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.runtime.Invariant;
-import io.concordat.runtime.internal.ChecksDates;
 import io.concordat.simulation.Signatures;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import java.util.ArrayDeque;
@@ -232,9 +230,6 @@ public final class Twins {
                 this.number = number;
                 this.member = member;
                 this.protocol = protocol;
-                if (protocol instanceof ChecksDates checking) {
-                    checking.dates(ChecksDates.Dates.exactly(BatchDate.NONE));
-                }
                 log.put(genesis.index(), genesis);
             }
 
