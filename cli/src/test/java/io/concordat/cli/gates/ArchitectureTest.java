@@ -22,6 +22,8 @@ import io.concordat.cli.gates.fixture.raft.ImpureProtocol;
 import io.concordat.cli.gates.fixture.storage.Wall;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
+import io.concordat.runtime.internal.LibraryJar;
+import io.concordat.runtime.internal.Logs;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,6 +43,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Direction and purity. Each rule is shown to be able to fail, on fixture classes that break it. */
 class ArchitectureTest {
@@ -105,6 +108,18 @@ class ArchitectureTest {
     @Test
     void internalPackagesUseOnlyWhatIsBelowThem() {
         assertThat(PackageOrder.violations(ours, PackageOrder.TOP_DOWN)).isEmpty();
+    }
+
+    /** {@link LibraryJar} prints only the names of jars, on several lines. */
+    @Test
+    void loggersComeFromLogsWhichEscapesTheTextOfUsers() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(Logs.class, LibraryJar.class)
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(LoggerFactory.class)
+                .check(ours);
     }
 
     @Test

@@ -4,17 +4,17 @@ import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
 import io.concordat.engine.internal.usage.NodeUsage;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Logs;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The registries that a node is bound to. Keeps their sets of meters current until the node stops. Thread-safe. */
 public final class MeterBindings {
-    private static final Logger LOG = LoggerFactory.getLogger(MeterBindings.class);
+    private static final Logger LOG = Logs.of(MeterBindings.class);
     private static final long REFRESH_NANOS = 500_000_000;
     private static final int REFRESHES_PER_MAP_SIZES = 10;
 
