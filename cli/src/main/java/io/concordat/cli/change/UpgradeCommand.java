@@ -25,8 +25,9 @@ import picocli.CommandLine.Option;
         description = {
             "Activate the newest engine revision, and the newest versions of services and state machines,"
                     + " that all voters have. First install the new release node by node. The command cannot be"
-                    + " undone. A revision or version that only some voters have is held back, and so is a revision that"
-                    + " refuses what a state machine does. The command then names the cause, and activates nothing.",
+                    + " undone. A revision or version that only some voters have is held back, and so is a revision"
+                    + " that refuses what a state machine does. The command then names the cause, and activates"
+                    + " nothing.",
             ""
         },
         footer = {
