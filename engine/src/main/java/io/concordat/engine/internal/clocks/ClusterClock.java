@@ -45,7 +45,10 @@ public final class ClusterClock {
         DIFFERING_CLOCKS
     }
 
-    /** {@code aheadMillis}: how far the cluster's date is ahead of this node's wall clock; 0 while there is none. */
+    /**
+     * {@code aheadMillis}: how far the cluster's date is ahead of this node's wall clock; 0 unless a majority has
+     * agreed on that date, because otherwise this clock may be the right one.
+     */
     public record Standing(Basis basis, long aheadMillis) {}
 
     public ClusterClock(int self, Clock clock) {
@@ -78,7 +81,7 @@ public final class ClusterClock {
     /**
      * {@code node} has answered the question that was sent at {@code askedAt}. All values are only its claims.
      *
-     * @param agreedMillis its {@link #agreedMillis}, from which a node continues that has restarted since
+     * @param agreedMillis its {@link #agreedMillis}, from which a node continues that was restarted or suspended
      */
     public synchronized void answered(int node, long askedAt, long wallMillis, long agreedMillis) {
         long now = now();
@@ -88,7 +91,8 @@ public final class ClusterClock {
         }
         Reading reading = Reading.of(BatchDate.nearest(wallMillis), askedAt, now);
         readings.put(node, before == null ? reading : reading.after(before));
-        if (agreed == UNKNOWN && BatchDate.isDate(agreedMillis)) {
+        // A suspended node has lost time, and none gains any, so the later date is the better one.
+        if (BatchDate.isDate(agreedMillis) && agreedMillis - now - JUMP > agreed) {
             agreed = agreedMillis - now;
         }
     }
@@ -104,7 +108,8 @@ public final class ClusterClock {
         if (basis == Basis.AGREEING_MAJORITY) {
             agreed = clocks.median(own);
         }
-        return new Standing(basis, basis == Basis.TOO_FEW_CLOCKS ? 0 : offset(basis, clocks, own) - own);
+        boolean trusted = basis == Basis.AGREEING_MAJORITY || basis == Basis.LAST_AGREED_DATE;
+        return new Standing(basis, trusted ? offset(basis, clocks, own) - own : 0);
     }
 
     /** Null while this node has the clocks of too few {@code voters}. */

@@ -111,6 +111,9 @@ class ClusterClockTest {
         restartWith(YEAR);
         hear(2, 0);
         assertThat(raftError()).isZero();
+        assertThat(clock.review(THREE, CRASH))
+                .as("either clock may be the wrong one")
+                .isEqualTo(new Standing(Basis.EARLIEST_CLOCK, 0));
 
         restartWith(-HOUR);
         hear(2, 0);
@@ -139,6 +142,20 @@ class ClusterClockTest {
                 .as("after an answer that has waited")
                 .isNull();
         hear(2, 0);
+        assertThat(raftError()).isZero();
+    }
+
+    @Test
+    void aNodeWhoseClocksHaveBothStoodStillTakesTheAgreedDateOfAPeer() {
+        hear(2, 0);
+        clock.review(THREE, CRASH);
+        right += HOUR;
+        ownError = -HOUR;
+        pass(1_000);
+
+        clock.answered(2, monotonic, right, right);
+
+        assertThat(clock.review(THREE, CRASH)).isEqualTo(new Standing(Basis.LAST_AGREED_DATE, HOUR));
         assertThat(raftError()).isZero();
     }
 
