@@ -247,7 +247,7 @@ public final class ClusterChanges {
         long deadline = context.deadline(timeout);
         Set<Integer> warned = new TreeSet<>();
         FirstMove steps = new FirstMove((next, survey) -> {
-            Configuration edited = completed(next, edit.apply(next, survey), survey.history());
+            Configuration edited = completed(next, edit.apply(next, survey), survey);
             if (warned.addAll(MemberKeys.untraced(next, edited, clientKeys))) {
                 Logs.of(ClusterChanges.class)
                         .warn(
@@ -271,11 +271,11 @@ public final class ClusterChanges {
     }
 
     /** Adds what follows from other members, groups, thresholds or protocols, whichever call has made the edit. */
-    private Configuration completed(Configuration before, Configuration edited, EpochHistory history) {
-        Configuration floored =
-                GroupEdits.withFloors(PbftDefences.following(before.roster(), edited), context.clock.wallMillis());
+    private Configuration completed(Configuration before, Configuration edited, Survey survey) {
+        Configuration floored = GroupEdits.withFloors(
+                PbftDefences.following(before.roster(), edited), survey, context.clock.wallMillis());
         Configuration ended =
-                Succession.ended(before.roster(), ApprovalRules.withoutBearerKeys(before, floored), history);
+                Succession.ended(before.roster(), ApprovalRules.withoutBearerKeys(before, floored), survey.history());
         return Invitation.tidied(
                 MemberKeys.withoutThoseOfRemoved(before, MemberKeys.attributed(before, ended, clientKeys)));
     }

@@ -26,9 +26,10 @@ public record UpgradePlan(Configuration present, Configuration upgraded, List<St
                     ErrorCode.WRONG_VERSION,
                     Advice.with(
                             "the upgrade is held back, and nothing was changed: " + String.join("; ", heldBack),
-                            "Restart those nodes with the new build, or deploy a corrected version, and upgrade again."
-                                    + " `concordat upgrade --no-strict` activates the rest, and `--force` activates a"
-                                    + " revision despite a state machine."));
+                            "Restart the nodes that lack something with the new build. A machine's mistake needs a"
+                                    + " corrected version, because a restart only hides it. `concordat upgrade"
+                                    + " --no-strict` activates the rest, and `--force` activates a revision despite"
+                                    + " a machine."));
         }
     }
 

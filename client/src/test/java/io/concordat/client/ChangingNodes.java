@@ -344,7 +344,8 @@ final class ChangingNodes {
                 .forEach(group ->
                         groups.put(group.id(), new NodeReport.Progress(present.epoch(), settles, node.applied, "")));
         Abilities code = new Abilities(node.revision, new TreeMap<>(Map.of("counter", node.versions)), new TreeMap<>());
-        return new NodeReport(number, node.files.apply(present), 0, code, groups, MemoryReport.NONE, node.objections);
+        return new NodeReport(
+                number, node.files.apply(present), 0, code, groups, MemoryReport.NONE, node.objections, 0);
     }
 
     private void execute(Arrived what, Bundle bundle) throws MalformedException {

@@ -14,9 +14,14 @@ import io.concordat.api.StateMap;
 import io.concordat.api.StateOutbox;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.client.MemberAddress;
+import io.concordat.net.Ed25519Key;
+import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +98,38 @@ class CopiedGroupOfOneTest {
             last = run(home.resolve(name), onDisk);
             assertThat(last.numbers).isEqualTo(new Numbers(3, back.numbers.message + 1, back.numbers.ticket + 1));
             assertThat(last.fence).isGreaterThan(back.fence);
+        }
+    }
+
+    @Test
+    void aVoterWithALearnerRaisesItsFloorAndSoDoesAGroupThatItCreatesAgain() throws Exception {
+        Path data = home.resolve("c/node-1/data");
+        try (PortCluster cluster = new PortCluster(home.resolve("c"), "raft", 1, Map.of("groups", "shop"))) {
+            cluster.program = node -> node.host("shop", Shop::new).hostType("branch", name -> new Shop());
+            cluster.startAll();
+            int port = PortAllocator.freeRun(2);
+            try (ConcordatAdmin admin = cluster.admin()) {
+                admin.changes()
+                        .addLearner(
+                                Ed25519Key.generate(new SecureRandom()).publicKey(),
+                                new MemberAddress("127.0.0.1", port, port + 1),
+                                "",
+                                Duration.ofMinutes(1))
+                        .get();
+            }
+            cluster.close();
+            copy(data, home.resolve("copy"));
+            Run last = run(cluster);
+            Files.move(data, home.resolve("lost"));
+            Files.move(home.resolve("copy"), data);
+            assertAbove(run(cluster), last);
+
+            cluster.startAll();
+            try (ConcordatAdmin admin = cluster.admin()) {
+                Configuration created = admin.createGroups("branch", List.of("north"));
+                assertThat(created.floorOf(created.group("north").orElseThrow()))
+                        .isGreaterThan(last.fence);
+            }
         }
     }
 

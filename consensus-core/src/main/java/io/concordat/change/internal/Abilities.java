@@ -18,6 +18,10 @@ import java.util.TreeMap;
  */
 public record Abilities(
         int revision, SortedMap<String, List<String>> services, SortedMap<String, List<String>> machines) {
+    Abilities withRevision(int other) {
+        return new Abilities(other, services, machines);
+    }
+
     ByteWriter encode(ByteWriter out) {
         out.u32(revision);
         for (SortedMap<String, List<String>> versions : List.of(services, machines)) {

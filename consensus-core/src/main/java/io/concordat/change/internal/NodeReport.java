@@ -16,7 +16,9 @@ import java.util.TreeMap;
  * @param configuration in which its group 0 runs; in epoch 0, what its own files say
  * @param clusterNanos the time of the last batch that group 0 has executed here
  * @param groups by their numbers
- * @param objections come last, where clients of release 0.14 ignore them
+ * @param objections against later revisions than the active one. Clients of release 0.14 do not read them, so those are
+ *     told of no revision that is objected to
+ * @param copyFloor the floor that group 0 has got when its only voter started from a copy; 0 if it never has
  */
 public record NodeReport(
         int node,
@@ -25,7 +27,8 @@ public record NodeReport(
         Abilities abilities,
         SortedMap<Integer, Progress> groups,
         MemoryReport memory,
-        List<Objection> objections) {
+        List<Objection> objections,
+        long copyFloor) {
     /** As release 0.6 and older report. */
     public NodeReport(
             int node,
@@ -33,7 +36,7 @@ public record NodeReport(
             long clusterNanos,
             Abilities abilities,
             SortedMap<Integer, Progress> groups) {
-        this(node, configuration, clusterNanos, abilities, groups, MemoryReport.NONE, List.of());
+        this(node, configuration, clusterNanos, abilities, groups, MemoryReport.NONE, List.of(), 0);
     }
 
     /**
@@ -55,23 +58,39 @@ public record NodeReport(
     public Bytes encode() {
         ByteWriter out =
                 new ByteWriter(4_096).u32(node).sized(configuration.encode()).u64(clusterNanos);
-        abilities.encode(out).list(groups.entrySet(), (each, to) -> {
+        int unopposed =
+                objections.stream().mapToInt(each -> each.revision() - 1).reduce(abilities.revision(), Math::min);
+        abilities.withRevision(unopposed).encode(out).list(groups.entrySet(), (each, to) -> {
             Progress group = each.getValue();
             to.u32(each.getKey()).u64(group.epoch()).flag(group.settled()).u64(group.appliedIndex());
             to.sized(Bytes.utf8(group.waiting()));
         });
-        return memory.encode(out).list(objections, Objection::encode).toBytes();
+        return memory.encode(out)
+                .u32(abilities.revision())
+                .list(objections, Objection::encode)
+                .u64(copyFloor)
+                .toBytes();
     }
 
     public static NodeReport decode(ByteReader in) throws MalformedException {
+        int node = in.u32();
+        Configuration configuration = Configuration.decode(in.sized(Configuration.MAX_BYTES));
+        long clusterNanos = in.u64();
+        Abilities abilities = Abilities.decode(in);
+        SortedMap<Integer, Progress> groups = groups(in);
+        MemoryReport memory = MemoryReport.decode(in);
+        if (in.remaining() == 0) {
+            return new NodeReport(node, configuration, clusterNanos, abilities, groups, memory, List.of(), 0);
+        }
         return new NodeReport(
-                in.u32(),
-                Configuration.decode(in.sized(Configuration.MAX_BYTES)),
-                in.u64(),
-                Abilities.decode(in),
-                groups(in),
-                MemoryReport.decode(in),
-                in.remaining() == 0 ? List.of() : in.list(Objection.LEAST_BYTES, Objection::decode));
+                node,
+                configuration,
+                clusterNanos,
+                abilities.withRevision(in.u32()),
+                groups,
+                memory,
+                in.list(Objection.LEAST_BYTES, Objection::decode),
+                in.u64());
     }
 
     private static SortedMap<Integer, Progress> groups(ByteReader in) throws MalformedException {

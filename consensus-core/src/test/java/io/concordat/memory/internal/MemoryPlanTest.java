@@ -360,17 +360,20 @@ class MemoryPlanTest {
     @Test
     void aReportBeginsWithWhatOldClientsRead() throws MalformedException {
         Configuration first = cluster("raft", Settings.NONE);
-        Abilities code = new Abilities(6, new TreeMap<>(), new TreeMap<>());
+        Abilities code = new Abilities(10, new TreeMap<>(), new TreeMap<>());
         MemoryReport memory = report(512, new GroupUse(3, Map.of(KEY, 2L), 1));
         List<Objection> objections = List.of(new Objection(1, "2", 10, "a mistake"));
-        NodeReport report = new NodeReport(1, first, 0, code, new TreeMap<>(), memory, objections);
+        NodeReport report = new NodeReport(1, first, 0, code, new TreeMap<>(), memory, objections, 77);
         Bytes whole = report.encode();
         assertThat(ByteReader.all(whole, NodeReport::decode)).isEqualTo(report);
 
-        int ofObjections = 4 + 16 + "2a mistake".length();
-        NodeReport ofRelease = ByteReader.all(whole.slice(0, whole.length() - ofObjections), NodeReport::decode);
+        int added = 4 + 4 + 16 + "2a mistake".length() + 8;
+        NodeReport ofRelease = ByteReader.all(whole.slice(0, whole.length() - added), NodeReport::decode);
         assertThat(ofRelease.memory()).isEqualTo(memory);
         assertThat(ofRelease.objections()).isEmpty();
+        assertThat(ofRelease.abilities().revision())
+                .as("the upgrade of release 0.14 is held back too")
+                .isEqualTo(9);
     }
 
     @Test

@@ -56,6 +56,7 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
         SortedMap<Integer, GroupUse> uses = new TreeMap<>();
         List<Objection> objections = new ArrayList<>();
         long clusterNanos = 0;
+        long copyFloor = 0;
         for (GroupHost group : groups.all()) {
             Replica replica = group.current.get();
             String waiting = waiting(group, present);
@@ -77,10 +78,13 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
                     .misuse()
                     .map(seen ->
                             new Objection(group.parts.id, seen.version(), Revisions.REFUSED_MISUSE, seen.mistake()))
+                    .filter(objection -> objection.revision() > present.revision())
                     .ifPresent(objections::add);
             uses.put(group.parts.id, replica == null ? GroupUse.NONE : replica.applier.gauges.room.use());
-            clusterNanos =
-                    replica != null && group.parts.id == 0 ? replica.applier.gauges.clusterNanos() : clusterNanos;
+            if (replica != null && group.parts.id == 0) {
+                clusterNanos = replica.applier.gauges.clusterNanos();
+                copyFloor = replica.applier.copyFloor().floor();
+            }
         }
         return new NodeReport(
                 node.setup().self(),
@@ -89,7 +93,8 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
                 node.epochs().abilities(),
                 progress,
                 node.epochs().memory(uses),
-                objections);
+                objections,
+                copyFloor);
     }
 
     /** Empty if the group is ready. A state loss is no obstacle: a change that concerns the group ends it. */

@@ -4,7 +4,10 @@ import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
 import io.concordat.change.internal.CopyNotice;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Membership;
 import io.concordat.engine.disk.Completion.Awaited;
 import io.concordat.engine.disk.KeyValueStore;
@@ -83,7 +86,7 @@ final class LogOpener {
         if (empty) {
             contents = LogContents.ofGenesis(setup);
         }
-        if (slots.isCopy() && setup.members() == 1 && !empty && recovery instanceof Recovery.Intact) {
+        if (slots.isCopy() && mayNoteCopy() && !empty && recovery instanceof Recovery.Intact) {
             // In a term of its own, as if it had been elected. The watermark names this file only afterwards, so a
             // crash in between repeats the notice.
             hardState = new HardState(Math.max(hardState.term(), contents.tail.term()) + 1, owner.node());
@@ -111,6 +114,16 @@ final class LogOpener {
                 contents.configurations,
                 contents.lastProposedNanos,
                 boots);
+    }
+
+    /** A learner must execute the notice too, and below revision 10 it may run release 0.14. */
+    private boolean mayNoteCopy() {
+        EpochHistory history = setup.history();
+        Configuration epoch = history == null ? null : history.configuration();
+        return setup.voters() == 1
+                && (epoch == null
+                        || epoch.roster().members().size() == 1
+                        || epoch.revision() >= Revisions.COPIES_BESIDE_LEARNERS);
     }
 
     private void noteCopy(LogContents contents, StoredHardState elected, long wallMillis) throws StorageException {

@@ -338,13 +338,6 @@ public final class RecordLog {
                     : history.boundary(history.following(epoch)).index();
         }
 
-        /** With learners. */
-        int members() {
-            return history == null
-                    ? genesis.members().size()
-                    : history.roster().members().size();
-        }
-
         int voters() {
             return history == null
                     ? genesis.members().size()
