@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  */
 public enum LineKind {
     /** Name and address, engine revision, nonce, and client key. A member that joins later has such a line too. */
-    FOUNDER("--self", " ([ -~]{1,450}?) (\\d{1,9})" + hex(32) + hex(64)),
+    FOUNDER("--self", " ([ -~]{1,450}?) ([1-9] ?\\d|\\d{1,9})" + hex(32) + hex(64)),
     ADMINISTRATOR("--admin", optionalName()),
     CLIENT("--client", optionalName());
 
