@@ -28,6 +28,7 @@ final class Sheet {
     private static final Pattern ERROR_VALUE = Pattern.compile(TableRow.ERROR_VALUE);
     private static final Pattern HAS_RIGHTS = Pattern.compile("(?<![^\\s,;\"])" + TableRow.RIGHTS);
 
+    private static final Pattern RIGHT_IN_NOTE = Pattern.compile("(?i)(?:^|\\b(?=\\w++:\\S))(?:read|write):");
     /** People align columns with several tabs, which end no cells. */
     private static final Pattern ALIGNED_HEADINGS =
             Pattern.compile("NAME\t(?:\t++RIGHTS(?:\t++LINE-FILE)?|RIGHTS\t\t++LINE-FILE)\t*+");
@@ -168,6 +169,9 @@ final class Sheet {
         if (name.startsWith("#") || (name.isEmpty() && rights.startsWith("# "))) {
             return Optional.empty();
         }
+        if (namesRights && nameColumn != 0 && rightsColumn != 0 && cell(row, 0).startsWith("# ")) {
+            throw refusal(number, "it begins with #, but its NAME does not", "# before the name to skip the row");
+        }
         if (ERROR_VALUE.matcher(line).matches()) {
             throw refusal(number, "its LINE-FILE is a spreadsheet's error value", "a file, or an empty cell");
         }
@@ -192,7 +196,7 @@ final class Sheet {
         }
         String heading = cell(cells.rows.get(headingRow), column);
         String where = heading.isEmpty() ? "column " + (column + 1) : "the column '" + heading + "'";
-        if (TableRow.SINGLE_RIGHT.matcher(cell).lookingAt()) {
+        if (RIGHT_IN_NOTE.matcher(cell).find()) {
             throw refusal(number, where + " has a right", "all rights in the cell RIGHTS, in quotes if it has commas");
         }
         if (heading.isEmpty()) {

@@ -88,7 +88,7 @@ class ClientTableTest {
                 "NAME,RIGHTS,LINE-FILE\nshop,\"write:g:a#1,read:*:\",shop.txt\n,,\nnew,none,no name.txt\nold,all,\n",
                 "sep=;\nKeys;;\nRights;Line file;Name\nwrite:g:a#1,read:*:;shop.txt;shop\n"
                         + "none;no name.txt;new\nall;;old",
-                "Note\tName\tRights\tLine-File\n\"two\nlines\"\told\tall\n# new\tnew\tnone\tno name.txt # today\n"
+                "Note\tName\tRights\tLine-File\n\"two\nlines\"\told\tall\n#7\tnew\tnone\tno name.txt # today\n"
                         + "\t#gone\tall\n5\" disk\tshop\twrite:g:a#1,read:*:\tshop.txt"
             })
     void everyWayOfSavingATableGivesTheSameDigest(String text) throws IOException {
@@ -152,6 +152,8 @@ class ClientTableTest {
                 arguments("\nold,none\nNAME,RIGHTS", "above the headings"),
                 arguments("NAME,RIGHTS\nold,read:g:a,write:g:b", "a right stands in place"),
                 arguments("NAME,RIGHTS,NOTE\nold,read:g:a,write:g:b", "the column 'NOTE' has a right"),
+                arguments("NAME,RIGHTS,NOTE\nold,all,only read:g:a", "the column 'NOTE' has a right"),
+                arguments("TEAM,NAME,RIGHTS\n# has left,old,all", "it begins with #"),
                 arguments("NAME,RIGHTS,NOTE\nold,read:g:a,b,note", "column 4 has no heading"),
                 arguments("NAME;RIGHTS;FILE\nold;all;shop.txt", "the column 'FILE' names a file"),
                 arguments("NAME;RIGHTS\nold;read:g:team #1/", "is not a right"),
