@@ -46,7 +46,7 @@ class FoundCommandTest {
 
     private Ran run(String command) {
         return Ran.concordat(Stream.of(command.split(" "))
-                .map(word -> word.matches("([a-d]|ops)(\\.txt)?")
+                .map(word -> word.matches("([a-d]|ops|whole(/node-1)?)(\\.txt)?")
                         ? home.resolve(word).toString()
                         : word)
                 .toArray(String[]::new));
@@ -116,6 +116,19 @@ class FoundCommandTest {
             run("found " + party + TERMS).exits(0);
             assertThat(home.resolve(party + "/cluster.toml")).hasSameTextualContentAs(home.resolve("a/cluster.toml"));
         }
+    }
+
+    @Test
+    void whatFoundCannotRestoreIsNotDiscarded() throws IOException {
+        run("init whole --nodes 1").exits(0);
+        for (String directory : List.of("whole", "whole/node-1")) {
+            assertThat(run("discard founding " + directory).exits(2).err()).contains("was not made by");
+            assertThat(home.resolve(directory + "/cluster.toml")).exists();
+        }
+
+        run("found b" + TERMS).exits(0);
+        Files.createSymbolicLink(home.resolve("b/data"), Files.move(home.resolve("b/data"), home.resolve("volume")));
+        assertThat(run("discard founding b").exits(2).err()).contains("is a link");
     }
 
     @Test

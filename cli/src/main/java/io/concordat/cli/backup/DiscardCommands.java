@@ -3,11 +3,13 @@ package io.concordat.cli.backup;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.Confirmation;
+import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.Json;
 import io.concordat.node.internal.directory.Leftovers;
+import io.concordat.node.internal.founding.FounderDirectory;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -110,6 +112,19 @@ public final class DiscardCommands {
                     + " repeated with other lines or settings. The keys stay.")
     void founding(@Mixin Target target) throws Exception {
         Path home = withClusterFile(target.home);
+        boolean ofAdministrator =
+                existing(home, NodeFile.KEY_FILE, "node-1").isEmpty() && Files.exists(home.resolve(ClientFile.ADMIN));
+        if (!ofAdministrator && !new FounderDirectory(home).isPrepared()) {
+            throw CommandFailed.usage(
+                    home + " was not made by `concordat prepare`, so `found` could not restore it; nothing was touched",
+                    "the directory of a founder or an administrator");
+        }
+        if (Files.isSymbolicLink(home.resolve(NodeFile.DATA))) {
+            throw CommandFailed.usage(
+                    home.resolve(NodeFile.DATA) + " is a link, and without it the node would leave its volume; nothing"
+                            + " was touched",
+                    "that you move the link aside, repeat this command, and link an empty directory before `found`");
+        }
         if (!existing(home, EpochsFile.NAME, NodeFile.DATA + "/" + EpochsFile.NAME)
                 .isEmpty()) {
             throw CommandFailed.usage(
