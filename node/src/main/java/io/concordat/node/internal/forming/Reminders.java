@@ -17,8 +17,12 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +68,7 @@ final class Reminders implements AutoCloseable {
     private void remindAll(ClusterMember self, EpochHistory history) {
         int voters = history.roster().voters().size();
         boolean quorum = epochs.transport.connectedVoters() > voters / 2;
-        for (ClusterMember member : history.roster().members()) {
+        for (ClusterMember member : thoseWhoCouldForm(history)) {
             if (member.node() != self.node()
                     && !member.name().isEmpty()
                     && !epochs.transport.isConnected(member.node())
@@ -73,6 +77,16 @@ final class Reminders implements AutoCloseable {
                 underWay.put(member.node(), remind(peer(member, history), reminder));
             }
         }
+    }
+
+    /** Founders that were all removed may return under their names, and no member would be on their list of peers. */
+    private static List<ClusterMember> thoseWhoCouldForm(EpochHistory history) {
+        List<ClusterMember> members = history.roster().members();
+        List<ClusterMember> founders = history.roster(0).members();
+        Set<String> names = members.stream().map(ClusterMember::name).collect(Collectors.toSet());
+        return founders.stream().anyMatch(founder -> names.contains(founder.name()))
+                ? members
+                : Stream.concat(members.stream(), founders.stream()).toList();
     }
 
     private Peer peer(ClusterMember member, EpochHistory history) {

@@ -195,6 +195,18 @@ class FormingTest {
         start("a", ofLoneFounder("a"));
         assertThat(submit("a")).isEqualTo("4");
         assertThat(id("a")).isEqualTo(earlier);
+
+        try (ConcordatAdmin admin = ConcordatAdmin.connectToPeers(peer("b"), secret, TIMEOUT)) {
+            admin.remove(admin.configuration().roster().members().stream()
+                    .filter(member -> member.name().equals("a"))
+                    .findAny()
+                    .orElseThrow()
+                    .node());
+        }
+        members.remove("a").close();
+        Files.move(home.resolve("a"), home.resolve("removed"));
+        start("a", ofLoneFounder("a"));
+        assertThat(submit("a")).as("a founder that was removed joins again").isEqualTo("5");
     }
 
     private NodeBuilder ofLoneFounder(String name) {
