@@ -17,7 +17,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.client.MemberAddress;
 import io.concordat.net.Ed25519Key;
-import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,16 +107,12 @@ class CopiedGroupOfOneTest {
             cluster.program = node -> node.host("shop", Shop::new).hostType("branch", name -> new Shop());
             cluster.startAll();
             int port = PortAllocator.freeRun(2);
-            try (ConcordatAdmin admin = cluster.admin()) {
-                admin.changes()
-                        .addLearner(
-                                Ed25519Key.generate(new SecureRandom()).publicKey(),
-                                new MemberAddress("127.0.0.1", port, port + 1),
-                                "",
-                                Duration.ofMinutes(1))
-                        .get();
+            cluster.admin.addLearner(
+                    Ed25519Key.generate(new SecureRandom()).publicKey(),
+                    new MemberAddress("127.0.0.1", port, port + 1));
+            try (Node node = cluster.running.remove(1)) {
+                ship(node);
             }
-            cluster.close();
             copy(data, home.resolve("copy"));
             Run last = run(cluster);
             Files.move(data, home.resolve("lost"));
@@ -125,11 +120,8 @@ class CopiedGroupOfOneTest {
             assertAbove(run(cluster), last);
 
             cluster.startAll();
-            try (ConcordatAdmin admin = cluster.admin()) {
-                Configuration created = admin.createGroups("branch", List.of("north"));
-                assertThat(created.floorOf(created.group("north").orElseThrow()))
-                        .isGreaterThan(last.fence);
-            }
+            Configuration created = cluster.admin.createGroups("branch", List.of("north"));
+            assertThat(created.floorOf(created.group("north").orElseThrow())).isGreaterThan(last.fence);
         }
     }
 

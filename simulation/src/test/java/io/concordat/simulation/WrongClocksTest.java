@@ -70,6 +70,22 @@ class WrongClocksTest {
         script.heals();
     }
 
+    @Test
+    void afterAPowerCutTheLogRefutesAClockThatIsBehindWhileTheThirdVoterIsDown() {
+        script = ScriptedChanges.withGroups(ScriptedChanges.plan("raft"), 1);
+        script.pass(3_000);
+        script.cluster.nodes.forEach(SimulatedNode::crash);
+        jump(script.cluster.node(1), -1);
+
+        for (int node = 1; node <= 2; node++) {
+            script.cluster.node(node).start();
+        }
+        script.cluster.clocks.demandRightDates();
+        writesGoOn();
+
+        assertThat(warningsOf(script.cluster.node(2))).contains(Condition.CLOCKS_DIFFER);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void writesGoOnAlthoughEachClockIsWrongInItsOwnWay(String protocol) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * monotonic clock, in milliseconds. Thread-safe.
  *
  * <p>Unlike TigerBeetle's primary, a leader never waits for the clocks to agree, because most groups read no date.
- * Under Raft it continues from the last date on which a majority has agreed. Without one it takes the earliest clock,
- * because a timer that runs early cannot be undone.
+ * Under Raft it continues from the last date on which a majority has agreed. Without one it takes the earliest clock
+ * that the log does not refute, because a timer that runs early cannot be undone.
  */
 public final class ClusterClock {
     private static final long UNKNOWN = Long.MIN_VALUE;
@@ -33,6 +33,7 @@ public final class ClusterClock {
 
     private volatile Runnable askPeers = () -> {};
     private volatile long agreed = UNKNOWN;
+    private volatile long logged = BatchDate.NONE;
     private volatile long lastOwn;
     private long forgotAt; // under this
 
@@ -61,6 +62,11 @@ public final class ClusterClock {
     /** {@code ask} runs when new readings are needed at once. It is called under a lock, and must not block. */
     public void askWith(Runnable ask) {
         askPeers = ask;
+    }
+
+    /** A log of this node holds this date of the cluster, so a clock that shows an earlier one is wrong. */
+    public synchronized void logged(long millis) {
+        logged = Math.max(logged, millis);
     }
 
     /** The monotonic clock in milliseconds. */
@@ -172,7 +178,7 @@ public final class ClusterClock {
     private long offset(Basis basis, VoterClocks clocks, long own) {
         return switch (basis) {
             case LAST_AGREED_DATE -> agreed;
-            case EARLIEST_CLOCK -> clocks.earliest(FaultModel.CRASH);
+            case EARLIEST_CLOCK -> clocks.earliestSince(logged - now());
             default -> clocks.median(own);
         };
     }

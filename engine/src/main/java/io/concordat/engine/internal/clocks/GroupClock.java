@@ -18,11 +18,13 @@ public interface GroupClock {
     @Nullable
     Dates now();
 
-    static GroupClock of(ClusterClock cluster, HostSetup epoch) {
+    /** {@code lastDate}: see {@link ClusterClock#logged}. */
+    static GroupClock of(ClusterClock cluster, HostSetup epoch, long lastDate) {
         Clock own = epoch.runtime().clock();
         if (EpochSettings.decode(epoch.settings()).revision() < Revisions.CLUSTER_CLOCK) {
             return () -> Dates.exactly(own.wallMillis());
         }
+        cluster.logged(lastDate);
         List<Integer> voters =
                 epoch.genesis().members().stream().map(Member::node).toList();
         FaultModel faults = FaultModel.of(epoch.protocol().replies().everyMember());

@@ -53,6 +53,14 @@ final class VoterClocks {
         return sorted[faults.oneCorrect(voters) - 1];
     }
 
+    /** The earliest clock that is not plainly before {@code past}; the earliest of all if each one is. */
+    long earliestSince(long past) {
+        return Arrays.stream(sorted)
+                .filter(clock -> clock >= past - AGREEMENT)
+                .findFirst()
+                .orElse(sorted[0]);
+    }
+
     long latest(FaultModel faults) {
         return sorted[sorted.length - faults.oneCorrect(voters)];
     }

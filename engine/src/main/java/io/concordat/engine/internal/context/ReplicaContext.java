@@ -167,7 +167,7 @@ public record ReplicaContext(
     }
 
     public GroupClock newGroupClock() {
-        return GroupClock.of(parts.node.shared().clock, setup);
+        return GroupClock.of(parts.node.shared().clock, setup, opened.lastDate());
     }
 
     public ReaderPool readerPool() {

@@ -4,6 +4,7 @@ import io.concordat.batch.Batch;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
+import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
@@ -34,6 +35,7 @@ public final class LogContents {
     LogTail boundary;
 
     long lastProposedNanos;
+    long lastDate = BatchDate.NONE;
     long bytes;
     LogTail tail;
     /** The entry at the watched index, if the log holds it. */
@@ -221,6 +223,7 @@ public final class LogContents {
         bytes += entry.size();
         genesis = entry.index() == 1 ? entry : genesis;
         lastProposedNanos = Math.max(lastProposedNanos, entry.batch().proposedNanos());
+        lastDate = BatchDate.isDate(entry.batch().wallMillis()) ? entry.batch().wallMillis() : lastDate;
         tail = new LogTail(entry.term(), entry.index(), entry.hash());
         seen = entry.index() == watched ? tail : seen;
         LogStart from = start;

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.log;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
+import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.CopyNotice;
@@ -64,6 +65,7 @@ final class LogOpener {
                 List.of(),
                 List.of(),
                 0,
+                BatchDate.NONE,
                 starts.boot());
     }
 
@@ -113,6 +115,7 @@ final class LogOpener {
                 contents.terms,
                 contents.configurations,
                 contents.lastProposedNanos,
+                contents.lastDate,
                 boots);
     }
 

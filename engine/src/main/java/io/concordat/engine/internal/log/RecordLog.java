@@ -362,6 +362,7 @@ public final class RecordLog {
      * @param terms where each term's run of entries begins, ascending
      * @param configurations every configuration in the log, ascending; never empty
      * @param lastProposedNanos cluster time at the end of the log
+     * @param lastDate of the last entry that has one; 0 for none
      * @param bootCounter the number of this start, already synced to log and watermark
      */
     public record OpenedLog(
@@ -374,6 +375,7 @@ public final class RecordLog {
             List<TermRun> terms,
             List<ConfigurationAt> configurations,
             long lastProposedNanos,
+            long lastDate,
             long bootCounter) {
         /** The index of the first entry; a snapshot holds what was before. */
         public long firstIndex() {

@@ -38,7 +38,7 @@ final class ObservedDates {
         if (event instanceof Event.Proposed proposed && ofCluster && clocks.tolerable()) {
             long error = clocks.errorMillis();
             // A Raft leader without an agreed date takes the earliest clock.
-            boolean mayLag = toleranceMillis == DateTolerance.OFF && !clocks.hasAgreedDate(node);
+            boolean mayLag = toleranceMillis == DateTolerance.OFF && clocks.mayTakeEarliestClock(node);
             invariants.stamps(
                     node,
                     proposed.wallMillis(),

@@ -17,6 +17,7 @@ public final class WallClocks {
     private final SortedSet<Integer> wrong = new TreeSet<>();
 
     private final SortedSet<Integer> withAgreedDate = new TreeSet<>();
+    private boolean demanded;
 
     public WallClocks(SimulatedWorld world) {
         this.world = world;
@@ -37,9 +38,14 @@ public final class WallClocks {
         return List.copyOf(wrong);
     }
 
-    /** Whether the running process of {@code node} has told a peer of a date on which a majority has agreed. */
-    public boolean hasAgreedDate(int node) {
-        return withAgreedDate.contains(node);
+    /** For a script that knows that the logs refute each clock that is behind. */
+    public void demandRightDates() {
+        demanded = true;
+    }
+
+    /** Whether the running process of {@code node} has told no peer of a date on which a majority has agreed. */
+    public boolean mayTakeEarliestClock(int node) {
+        return !demanded && !withAgreedDate.contains(node);
     }
 
     public void hasAgreedDate(int node, boolean has) {
