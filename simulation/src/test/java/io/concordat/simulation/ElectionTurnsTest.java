@@ -29,7 +29,7 @@ class ElectionTurnsTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void theOtherMembersStayReadyWhenOneThatLeadsNothingRestarts(String protocol) {
-        CrowdedCluster cluster = new CrowdedCluster(protocol, SOME, Map.of());
+        CrowdedCluster cluster = new CrowdedCluster(protocol, SOME, NO_MOVES);
         cluster.millisUntilReady();
         cluster.member(3).crash();
         cluster.pass(2_000);

@@ -25,6 +25,12 @@ class FaultySourcesTest {
     void aSourceThatTricklesEntriesIsReplaced() {
         ChangingStores cluster = with(FaultySources.trickling());
         SimulatedNode away = missesTwoChanges(cluster);
+        // Otherwise a correct member may connect first, and become the source.
+        cluster.script.isolate(away, true);
+        cluster.script.cluster.network.link(away.number, 1).faults().cut = false;
+        cluster.script.cluster.network.link(1, away.number).faults().cut = false;
+        cluster.awaitRemark(away, "it fetches the missed entries");
+        cluster.script.isolate(away, false);
         cluster.script.pass(3_000);
         assertThat(ChangingStores.joining(away)).contains("it fetches the missed entries");
         cluster.script.pass(5_000);

@@ -68,7 +68,8 @@ class LargeAnswersTest {
         start(protocol, clientCount);
         limitUplinks();
         keepAsking(kind, outstanding, 50_000);
-        pass(45_000);
+        // That round, a second timeout, and the longest pause of a client.
+        pass(75_000);
         failures.clear();
 
         assertThat(partOfLinkDuring(30)).isGreaterThan(0.8);

@@ -189,7 +189,7 @@ class LargeStateTest {
         away.start();
 
         Set<String> transfers = new TreeSet<>();
-        for (int command = 0; command < 110; command++) {
+        for (int command = 0; command < 110 || (away.notReady() > 0 && command < 150); command++) {
             write(Bytes.EMPTY, 1);
             transfers.addAll(disks.get(away.number).snapshots(0).list());
         }

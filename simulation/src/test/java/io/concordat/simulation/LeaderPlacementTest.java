@@ -43,7 +43,9 @@ class LeaderPlacementTest {
 
         cluster.member(1).crash();
         awaitShares(cluster, 0, 9, 9);
-        cluster.pass(1_000);
+        // The elections may give these shares by chance, before the leaders have moved to their places.
+        cluster.pass(30_000);
+        assertThat(shares(cluster, 2)).containsExactly(0, 9, 9);
         assertThat(cluster.groupsAwake()).as("only main, while node 1 is away").isLessThanOrEqualTo(1);
 
         long terms = terms(cluster);

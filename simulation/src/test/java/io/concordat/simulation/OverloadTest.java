@@ -109,10 +109,11 @@ class OverloadTest {
         group.offer(45);
         group.pass(10);
         group.outcomes.clear();
-        group.pass(20);
+        // Arrivals are random and answers come in batches, so a shorter run varies by more than the margin.
+        group.pass(100);
 
         assertThat(group.outcomes).containsOnlyKeys("Reply");
-        assertThat(group.count("Reply")).isGreaterThan(20 * 43);
+        assertThat(group.count("Reply")).isGreaterThan(100 * 43);
     }
 
     @Test

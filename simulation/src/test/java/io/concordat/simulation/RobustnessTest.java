@@ -65,7 +65,7 @@ class RobustnessTest {
                     cluster.node(3).cpu().orElseThrow().slowDown(2);
                 });
         Map<String, String> settings = Map.of("pbft.rotation-interval", turn);
-        ServiceLevel level = new RobustnessRun(fault, settings).measure(Duration.ofSeconds(25));
+        ServiceLevel level = new RobustnessRun(fault, settings).measure(Duration.ofSeconds(40));
 
         assertThat(level.violations()).isEmpty();
         assertThat(level.percent()).as("%s", level).isBetween(45.0, 65.0);

@@ -35,6 +35,7 @@ class SharedLinksTest {
     private static final int GROUP = 4;
 
     private CrowdedCluster cluster;
+    private LockOptions lockOptions = LockOptions.DEFAULTS;
     private HeldLock lock;
     private final List<Long> answeredAt = new ArrayList<>();
 
@@ -56,13 +57,15 @@ class SharedLinksTest {
     /** The links carry a command in 1.2 s, so a round of all takes twice their timeout. */
     @Test
     void aPbftCrowdGetsAnswersAllTheTime() {
+        lockOptions = LockOptions.ofTtl(TIMEOUT);
         start("pbft", "off");
         crowd(16, 2 * MEGABIT, 100_000);
 
-        cluster.pass(90_000);
+        // The first burst takes up to 50 s to drain, which would decide the count of a short run.
+        cluster.pass(180_000);
 
         assertThat(longestGapMillis()).isLessThan(20_000);
-        assertThat(answeredAt.size()).isGreaterThan(90 * 2 / 3 * 3 / 4);
+        assertThat(answeredAt.size()).isGreaterThan(180 * 2 / 3 * 3 / 4);
         assertThat(lock.isHeld()).isTrue();
     }
 
@@ -151,8 +154,7 @@ class SharedLinksTest {
         int ofLocks = cluster.member(1).host.metrics(0).getLeader();
         assertThat(ofLocks == leader ? leader : cluster.transfer(ofLocks, 0, leader))
                 .isEqualTo(leader);
-        lock = cluster.await(
-                new LockClient(cluster.client(0), LockOptions.DEFAULTS).acquireAsync(LockRequest.exclusive("x")));
+        lock = cluster.await(new LockClient(cluster.client(0), lockOptions).acquireAsync(LockRequest.exclusive("x")));
     }
 
     private ClientSession open(ClusterClient client) {

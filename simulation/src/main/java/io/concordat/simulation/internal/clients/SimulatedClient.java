@@ -57,8 +57,11 @@ public final class SimulatedClient {
     /** The pace in a busy seed, whose load must stay near half of the capacity. */
     private static final long BESIDE_LOAD_MILLIS = 400;
 
-    /** A lost proposal, the complaints, VIEW-CHANGE, NEW-VIEW, and the forward to the next primary. */
-    private static final int TRIPS_BETWEEN_TURNS = 5;
+    /**
+     * A lost proposal, the complaints, VIEW-CHANGE, NEW-VIEW, the fetch of a prepared batch and the votes on it, which
+     * take two trips each, and the forward to the next primary.
+     */
+    private static final int TRIPS_BETWEEN_TURNS = 9;
 
     /** By then the cluster has its first leader. */
     private static final long FIRST_LEADER = 4_000 * MILLI;
