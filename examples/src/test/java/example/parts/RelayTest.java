@@ -218,7 +218,7 @@ class RelayTest {
     }
 
     @Test
-    void anOlderCopyRepeatsNumbersButAReceiverThatDropsKnownIdsLosesNothing(@TempDir Path home) throws Exception {
+    void anOlderCopyContinuesAboveTheNumbersOfTheOriginal(@TempDir Path home) throws Exception {
         String member = "one=127.0.0.1:" + PortAllocator.freeRun(2);
         Path live = home.resolve("live");
         Path copy = home.resolve("copy");
@@ -233,7 +233,8 @@ class RelayTest {
         shipAlone(live, member, "b", numbersById);
         shipAlone(copy, member, "c", numbersById);
 
-        assertThat(numbersById).isEqualTo(Map.of("a", 1L, "b", 2L, "c", 2L));
+        assertThat(numbersById).containsEntry("a", 1L).containsEntry("b", 2L);
+        assertThat(numbersById.get("c")).isGreaterThan(2);
     }
 
     private static void shipAlone(Path home, String member, String id, Map<String, Long> known) throws Exception {
