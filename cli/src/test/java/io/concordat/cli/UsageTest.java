@@ -166,7 +166,7 @@ class UsageTest {
         assertThat(out).contains("engine revisions: 2 to 10", "counter=[");
         assertThat(Ran.json("--version").exits(0).object())
                 .containsEntry("version", version)
-                .containsEntry("newestRevision", 9L);
+                .containsEntry("newestRevision", 10L);
     }
 
     @Test
