@@ -14,7 +14,7 @@
       <groupId>io.concordat</groupId>
       <artifactId>concordat-core</artifactId>
     </dependency>
-    <!-- At one depth, these win or lose together against a program's Netty (compatibility/README.md). -->
+    <!-- At one depth, these win or lose together against a program's Netty (checks/compatibility/README.md). -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-common</artifactId>

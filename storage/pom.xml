@@ -27,7 +27,7 @@
       <artifactId>rocksdbjni</artifactId>
     </dependency>
     <!-- For the HTTP port of "node". Declared there, it would be nearer to a program than the rest of Netty, and win alone
-         against the program's version. Declared in "net", it would reach remote clients (compatibility/README.md). -->
+         against the program's version. Declared in "net", it would reach remote clients (checks/compatibility/README.md). -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The example of the page on founding runs as printed. To save CPU, its commands and nodes run in this process, and
- * the restarts are left to {@code acceptance/run independent-parties}.
+ * the restarts are left to {@code checks/acceptance/run independent-parties}.
  */
 @Tag("slow")
 class FoundingPageTest {

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 final class Modules {
     private static final Set<String> ALL = Set.of(
             "consensus-core",
-            "client",
+            "client-core",
             "engine",
             "raft",
             "pbft",
@@ -25,7 +25,7 @@ final class Modules {
             "net",
             "services",
             "simulation",
-            "remote",
+            "client",
             "node",
             "jepsen",
             "etcd",
@@ -33,40 +33,40 @@ final class Modules {
             "cli");
     static final Map<String, Set<String>> MAY_USE = Map.ofEntries(
             Map.entry("consensus-core", Set.of()),
-            Map.entry("client", Set.of("consensus-core")),
+            Map.entry("client-core", Set.of("consensus-core")),
             Map.entry("engine", Set.of("consensus-core")),
             Map.entry("raft", Set.of("consensus-core")),
             Map.entry("pbft", Set.of("consensus-core")),
             Map.entry("storage", Set.of("consensus-core", "engine")),
             Map.entry("net", Set.of("consensus-core")),
-            Map.entry("services", Set.of("consensus-core", "client")),
-            Map.entry("simulation", Set.of("consensus-core", "client", "engine", "raft", "pbft", "services")),
+            Map.entry("services", Set.of("consensus-core", "client-core")),
+            Map.entry("simulation", Set.of("consensus-core", "client-core", "engine", "raft", "pbft", "services")),
             // Without the engine, and so without RocksDB.
-            Map.entry("remote", Set.of("consensus-core", "client", "raft", "pbft", "net", "services")),
+            Map.entry("client", Set.of("consensus-core", "client-core", "raft", "pbft", "net", "services")),
             Map.entry(
                     "node",
                     Set.of(
                             "consensus-core",
-                            "client",
+                            "client-core",
                             "engine",
                             "raft",
                             "pbft",
                             "storage",
                             "net",
                             "services",
-                            "remote")),
+                            "client")),
             Map.entry(
                     "jepsen",
                     Set.of(
                             "consensus-core",
-                            "client",
+                            "client-core",
                             "engine",
                             "node",
                             "services",
                             "net",
                             "simulation",
                             "storage",
-                            "remote")),
+                            "client")),
             // Only what a user's service can use.
             Map.entry("etcd", Set.of("consensus-core", "net", "services")),
             Map.entry("cli", ALL),

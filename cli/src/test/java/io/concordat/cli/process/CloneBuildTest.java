@@ -17,15 +17,15 @@ class CloneBuildTest {
     void writeTheClone() throws Exception {
         run(
                 """
-                mkdir -p tools node/src/main cli/src/archive/libexec
+                mkdir -p tools library/node/src/main cli/src/archive/libexec
                 echo '  <version>0.10.0</version>' > pom.xml
                 echo 'echo share >> steps' > cli/src/archive/libexec/share-classes
                 cat > tools/mvn <<'END'
                 #!/bin/sh
                 echo maven >> steps
-                mkdir -p cli/target node/target
-                touch cli/target/concordat-cli-0.10.0.jar node/target/node.jar
-                echo "$PWD/node/target/node.jar" > cli/target/classpath
+                mkdir -p cli/target library/node/target
+                touch cli/target/concordat-cli-0.10.0.jar library/node/target/node.jar
+                echo "$PWD/library/node/target/node.jar" > cli/target/classpath
                 END
                 chmod +x tools/mvn
                 """);
@@ -50,7 +50,7 @@ class CloneBuildTest {
 
     @Test
     void aMissingJarIsBuiltAgain() throws Exception {
-        assertThat(run("mvn; rm node/target/node.jar; launch demo")).hasContent("maven\nmaven");
+        assertThat(run("mvn; rm library/node/target/node.jar; launch demo")).hasContent("maven\nmaven");
     }
 
     @Test

@@ -1,0 +1,77 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.concordat</groupId>
+    <artifactId>concordat</artifactId>
+    <version>0.15.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>concordat-records</artifactId>
+  <name>Concordat records</name>
+  <description>Encodes records and sealed interfaces as commands and replies, without code of one's own.</description>
+  <properties>
+    <!-- The oldest that is supported. -->
+    <jackson.other>2.14.3</jackson.other>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>io.concordat</groupId>
+      <artifactId>concordat-core</artifactId>
+    </dependency>
+    <!-- No part of Jackson may be newer than the parts that it uses (checks/compatibility/README.md). -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-cbor</artifactId>
+      <version>${jackson.cbor.version}</version>
+    </dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>other-jackson</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>QuickCodecTest</include>
+                <include>VerdictsTest</include>
+              </includes>
+              <reportNameSuffix>jackson-${jackson.other}</reportNameSuffix>
+              <classpathDependencyExcludes>
+                <exclude>com.fasterxml.jackson.*:*</exclude>
+              </classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <additionalClasspathDependency>
+                  <groupId>com.fasterxml.jackson.dataformat</groupId>
+                  <artifactId>jackson-dataformat-cbor</artifactId>
+                  <version>${jackson.other}</version>
+                </additionalClasspathDependency>
+              </additionalClasspathDependencies>
+              <systemPropertyVariables>
+                <concordat.jackson>${jackson.other}</concordat.jackson>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
