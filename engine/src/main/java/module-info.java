@@ -7,13 +7,16 @@ module io.concordat.engine {
     requires org.slf4j;
 
     exports io.concordat.engine;
-    exports io.concordat.engine.disk;
-    exports io.concordat.engine.internal.clocks to
+    exports io.concordat.engine.internal.log.disk to
+            io.concordat.node,
+            io.concordat.simulation,
+            io.concordat.storage;
+    exports io.concordat.engine.internal.order.clocks to
             io.concordat.simulation;
-    exports io.concordat.engine.internal.diagnosis to
+    exports io.concordat.engine.internal.execution.diagnosis to
             io.concordat.node,
             io.concordat.simulation;
-    exports io.concordat.engine.internal.epoch to
+    exports io.concordat.engine.internal.change.epoch to
             io.concordat.node,
             io.concordat.simulation,
             io.concordat.storage;
@@ -28,17 +31,17 @@ module io.concordat.engine {
             io.concordat.node,
             io.concordat.simulation,
             io.concordat.storage;
-    exports io.concordat.engine.internal.restore to
+    exports io.concordat.engine.internal.host.restore to
             io.concordat.node,
             io.concordat.simulation;
-    exports io.concordat.engine.internal.snapshot to
+    exports io.concordat.engine.internal.state.snapshot to
             io.concordat.node,
             io.concordat.simulation,
             io.concordat.storage;
-    exports io.concordat.engine.internal.store to
+    exports io.concordat.engine.internal.state.store to
             io.concordat.node,
             io.concordat.simulation,
             io.concordat.storage;
-    exports io.concordat.engine.internal.usage to
+    exports io.concordat.engine.internal.execution.usage to
             io.concordat.node;
 }

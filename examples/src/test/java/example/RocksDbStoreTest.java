@@ -11,7 +11,7 @@ import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.Node;
 import io.concordat.api.TypedGroup;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.store.StoreState;
+import io.concordat.engine.internal.state.store.StoreState;
 import io.concordat.error.StartRefused;
 import io.concordat.node.ClusterRecovery;
 import io.concordat.node.ClusterRestore;

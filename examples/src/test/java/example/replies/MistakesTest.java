@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.api.TypedStateMachine;
-import io.concordat.engine.internal.diagnosis.RecordFormats;
+import io.concordat.engine.internal.execution.diagnosis.RecordFormats;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.state.TreeState;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.concordat.cli.internal.PendingOutput;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.client.ApprovalsNeeded;
 import io.concordat.client.ClientException;
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;

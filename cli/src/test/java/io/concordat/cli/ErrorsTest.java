@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
 import io.concordat.cli.internal.ExplainedError;
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;

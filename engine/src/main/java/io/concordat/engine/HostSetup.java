@@ -7,7 +7,7 @@ import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier;
-import io.concordat.engine.disk.Disk;
+import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.transport.Transport;

@@ -1,7 +1,7 @@
 package io.concordat.storage;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.SnapshotFolder;
+import io.concordat.engine.internal.log.disk.SnapshotFolder;
 import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.runtime.internal.Uninterruptibly;
 import io.concordat.storage.internal.legacy.FormatOneText;

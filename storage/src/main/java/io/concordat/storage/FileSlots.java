@@ -1,8 +1,8 @@
 package io.concordat.storage;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Completion;
-import io.concordat.engine.disk.SlotFile;
+import io.concordat.engine.internal.log.disk.Completion;
+import io.concordat.engine.internal.log.disk.SlotFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

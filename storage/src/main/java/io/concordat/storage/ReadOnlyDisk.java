@@ -1,9 +1,9 @@
 package io.concordat.storage;
 
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.KeyValueStore;
-import io.concordat.engine.disk.SlotFile;
-import io.concordat.engine.disk.SnapshotFolder;
+import io.concordat.engine.internal.log.disk.Disk;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
+import io.concordat.engine.internal.log.disk.SlotFile;
+import io.concordat.engine.internal.log.disk.SnapshotFolder;
 import io.concordat.storage.internal.segments.StoppedSegments;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.concordat.storage;
 
 import io.concordat.api.View.Visitor;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Completion;
-import io.concordat.engine.disk.KeyValueStore.Change;
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.Completion;
+import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.storage.internal.FileLog;
 import java.io.IOException;

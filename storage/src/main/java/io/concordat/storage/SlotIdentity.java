@@ -1,6 +1,6 @@
 package io.concordat.storage;
 
-import io.concordat.engine.disk.SlotFile;
+import io.concordat.engine.internal.log.disk.SlotFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

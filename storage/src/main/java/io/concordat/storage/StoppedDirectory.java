@@ -1,8 +1,8 @@
 package io.concordat.storage;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.Disk;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.concordat.storage;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Completion.Awaited;
-import io.concordat.engine.disk.KeyValueStore;
-import io.concordat.engine.disk.KeyValueStore.Change;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.engine.internal.log.disk.Completion.Awaited;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
+import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.internal.Advice;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortableFiles;

@@ -1,6 +1,6 @@
 package io.concordat.storage;
 
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.Uninterruptibly;
 import java.time.Duration;

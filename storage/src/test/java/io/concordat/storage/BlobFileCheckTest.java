@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.config.Limits;
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.storage.OfflineVerify.Mismatch;
 import io.concordat.storage.OfflineVerify.Verification;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.config.Limits;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.LogAudit.AuditTerms;
 import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.storage.DataDirectory.Identity;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Completion.Awaited;
-import io.concordat.engine.disk.KeyValueStore.Change;
+import io.concordat.engine.internal.log.disk.Completion.Awaited;
+import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,8 +3,8 @@ package io.concordat.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.config.Limits;
-import io.concordat.engine.disk.Disk;
 import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.ProtocolStart.Recovery;

@@ -1,11 +1,11 @@
 package io.concordat.cli.inspect;
 
 import io.concordat.change.GroupDefinition;
+import io.concordat.engine.internal.host.restore.LogReplay;
+import io.concordat.engine.internal.host.restore.LogSurvey;
 import io.concordat.engine.internal.log.StoredLog;
-import io.concordat.engine.internal.restore.LogReplay;
-import io.concordat.engine.internal.restore.LogSurvey;
-import io.concordat.engine.internal.snapshot.ForeignSnapshot;
-import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.state.snapshot.ForeignSnapshot;
+import io.concordat.engine.internal.state.snapshot.Manifest;
 import io.concordat.node.internal.restore.HistoryLog;
 import io.concordat.node.internal.restore.MemberCode;
 import io.concordat.node.internal.restore.MemberLogs;

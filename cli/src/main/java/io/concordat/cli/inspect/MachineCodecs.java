@@ -5,7 +5,7 @@ import io.concordat.api.DurableStore;
 import io.concordat.api.StateMachine;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.store.StoreState;
+import io.concordat.engine.internal.state.store.StoreState;
 import io.concordat.runtime.internal.RepliesByRequest;
 import java.util.ArrayList;
 import java.util.List;

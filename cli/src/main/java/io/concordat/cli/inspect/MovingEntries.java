@@ -3,7 +3,7 @@ package io.concordat.cli.inspect;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.GroupMachine;
-import io.concordat.engine.internal.store.StoreEntries;
+import io.concordat.engine.internal.state.store.StoreEntries;
 import io.concordat.runtime.internal.DiskMove;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -17,9 +17,6 @@ final class PackageOrder {
     static final Map<String, String> TOP_DOWN = Map.of(
             "client",
             "change approval survey feed core session reads routing link",
-            "engine",
-            "host approval restore group replica apply intake idle peers context leading diagnosis epoch snapshot"
-                    + " log readers execution usage clocks store state",
             "node",
             "restore local founding forming http member meters directory code process",
             "net",

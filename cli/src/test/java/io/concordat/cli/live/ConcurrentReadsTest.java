@@ -43,7 +43,7 @@ class ConcurrentReadsTest {
     private final CompletableFuture<String> warning = new CompletableFuture<>();
     private final AtomicBoolean hangs = new AtomicBoolean(true);
     private final Semaphore reportsBegun = new Semaphore(0);
-    private final Logger engine = (Logger) LoggerFactory.getLogger("io.concordat.engine.internal.readers");
+    private final Logger engine = (Logger) LoggerFactory.getLogger("io.concordat.engine.internal.execution.readers");
     private final Logger machines = (Logger) LoggerFactory.getLogger("io.concordat.engine.internal.execution");
     private final AppenderBase<ILoggingEvent> log = new AppenderBase<>() {
         @Override

@@ -1,12 +1,12 @@
 package io.concordat.engine.conformance;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Completion.Awaited;
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.KeyValueStore;
-import io.concordat.engine.disk.KeyValueStore.Change;
-import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.engine.internal.log.disk.Completion.Awaited;
+import io.concordat.engine.internal.log.disk.Disk;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
+import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
+import io.concordat.engine.internal.log.disk.SlotFile;
 import io.concordat.protocol.LogWrite.RecordKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;

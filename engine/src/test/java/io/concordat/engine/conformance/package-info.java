@@ -1,4 +1,4 @@
-/** What every {@link io.concordat.engine.disk.Disk} must do, as cases that any test framework can run. */
+/** What every {@link io.concordat.engine.internal.log.disk.Disk} must do, as cases that any test framework can run. */
 @NullMarked
 package io.concordat.engine.conformance;
 

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
- * The load of checks/acceptance/run etcd-speed: puts and linearizable reads of 16 keys, in a closed loop. It prints one JSON
- * line for each pass and load. Arguments: URLs with commas between them, passes, and the seconds of each load.
+ * The load of checks/acceptance/run etcd-speed: puts and linearizable reads of 16 keys, in a closed loop. It prints one
+ * JSON line for each pass and load. Arguments: URLs with commas between them, passes, and the seconds of each load.
  */
 public final class JetcdLoad {
     private static final int KEYS = 16;

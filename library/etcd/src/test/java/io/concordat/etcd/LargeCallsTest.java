@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** More than the port's least budget of 16 MiB, in and out. {@code checks/acceptance/run etcd-large} has the large forms. */
+/**
+ * More than the port's least budget of 16 MiB, in and out. {@code checks/acceptance/run etcd-large} has the large
+ * forms.
+ */
 @Timeout(120)
 @Tag("slow")
 class LargeCallsTest {

@@ -2,7 +2,7 @@ package io.concordat.node;
 
 import io.concordat.api.DumpReader;
 import io.concordat.change.Configuration;
-import io.concordat.engine.internal.restore.SavedStates;
+import io.concordat.engine.internal.host.restore.SavedStates;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;

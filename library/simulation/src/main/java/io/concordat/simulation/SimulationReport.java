@@ -1,6 +1,6 @@
 package io.concordat.simulation;
 
-import io.concordat.engine.internal.diagnosis.EarlierCommands;
+import io.concordat.engine.internal.execution.diagnosis.EarlierCommands;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.internal.world.ByzantineCounts;
 import io.concordat.simulation.internal.world.FaultCounts;

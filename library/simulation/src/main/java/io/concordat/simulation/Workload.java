@@ -3,7 +3,7 @@ package io.concordat.simulation;
 import io.concordat.api.Codec;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.diagnosis.Printable;
+import io.concordat.engine.internal.execution.diagnosis.Printable;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.machines.RegisterMachine;
 import io.concordat.simulation.internal.machines.RegisterMachine.RegisterModel;

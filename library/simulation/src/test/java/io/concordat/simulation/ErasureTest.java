@@ -15,7 +15,7 @@ import io.concordat.change.internal.PurgeState;
 import io.concordat.change.internal.StoredSnapshots;
 import io.concordat.client.Administration;
 import io.concordat.client.ClusterClient;
-import io.concordat.engine.disk.InMemoryFolder;
+import io.concordat.engine.internal.log.disk.InMemoryFolder;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.plan.SimulationPlan;

@@ -12,7 +12,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.api.StateTimers;
 import io.concordat.api.TypedStateMachine;
-import io.concordat.engine.internal.diagnosis.EarlierCommands;
+import io.concordat.engine.internal.execution.diagnosis.EarlierCommands;
 import io.concordat.raft.RaftFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

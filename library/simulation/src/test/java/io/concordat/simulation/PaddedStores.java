@@ -1,8 +1,8 @@
 package io.concordat.simulation;
 
 import io.concordat.api.StateMachine;
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.SnapshotFolder;
+import io.concordat.engine.internal.log.disk.Disk;
+import io.concordat.engine.internal.log.disk.SnapshotFolder;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

@@ -1,7 +1,7 @@
 package io.concordat.storage.internal;
 
-import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.internal.log.PurgeableLog;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
 import java.util.Optional;
 
 /** A store whose files are in the folder {@code log} of a data directory. */

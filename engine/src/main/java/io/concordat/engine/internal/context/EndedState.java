@@ -3,8 +3,8 @@ package io.concordat.engine.internal.context;
 import io.concordat.config.Membership;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
-import io.concordat.engine.internal.snapshot.SnapshotSchedule;
-import io.concordat.engine.internal.snapshot.SnapshotWriter;
+import io.concordat.engine.internal.state.snapshot.SnapshotSchedule;
+import io.concordat.engine.internal.state.snapshot.SnapshotWriter;
 import io.concordat.protocol.LogWrite.LogTail;
 import java.util.Objects;
 

@@ -2,10 +2,10 @@ package io.concordat.engine.internal.context;
 
 import io.concordat.api.Condition;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.leading.LeaderMoves;
-import io.concordat.engine.internal.leading.Tenures;
 import io.concordat.engine.internal.log.RecordLog;
-import io.concordat.engine.internal.store.StoreSpace;
+import io.concordat.engine.internal.order.leading.LeaderMoves;
+import io.concordat.engine.internal.order.leading.Tenures;
+import io.concordat.engine.internal.state.store.StoreSpace;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class GroupParts {
         conditions.onReadinessChange(this::roleChanged);
     }
 
-    /** As {@link io.concordat.engine.internal.snapshot.StoreCheckpoints#bytes}. Any thread. */
+    /** As {@link io.concordat.engine.internal.state.snapshot.StoreCheckpoints#bytes}. Any thread. */
     public long storeBytes() {
         return snapshots.store.checkpoints().bytes();
     }

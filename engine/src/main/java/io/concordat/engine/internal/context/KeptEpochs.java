@@ -6,7 +6,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.internal.log.LogSizes;
-import io.concordat.engine.internal.snapshot.SnapshotServer;
+import io.concordat.engine.internal.state.snapshot.SnapshotServer;
 import io.concordat.runtime.internal.LargeStates;
 import java.util.Map;
 import java.util.NavigableSet;

@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.context;
 
 import io.concordat.config.Settings;
-import io.concordat.engine.internal.snapshot.SnapshotSchedule;
+import io.concordat.engine.internal.state.snapshot.SnapshotSchedule;
 import io.concordat.runtime.internal.LargeStates;
 
 /**

@@ -5,7 +5,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.log.HeldEntries;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
-import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.state.snapshot.SnapshotStore;
 import org.jspecify.annotations.Nullable;
 
 /**

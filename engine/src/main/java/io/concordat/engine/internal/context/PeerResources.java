@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.context;
 
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.snapshot.TransferQueue;
+import io.concordat.engine.internal.state.snapshot.TransferQueue;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;

@@ -8,7 +8,7 @@ import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
-import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.engine.internal.state.snapshot.LoadedSnapshot;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark;
 import java.util.List;

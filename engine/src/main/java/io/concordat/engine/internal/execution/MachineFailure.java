@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.execution;
 
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import java.io.IOError;

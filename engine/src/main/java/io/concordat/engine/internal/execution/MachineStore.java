@@ -5,7 +5,7 @@ import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.View;
-import io.concordat.engine.internal.store.StoreState;
+import io.concordat.engine.internal.state.store.StoreState;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;

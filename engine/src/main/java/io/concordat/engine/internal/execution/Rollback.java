@@ -2,7 +2,7 @@ package io.concordat.engine.internal.execution;
 
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
-import io.concordat.engine.internal.store.StoreState;
+import io.concordat.engine.internal.state.store.StoreState;
 import org.jspecify.annotations.Nullable;
 
 /** Undoes a machine's writes: those to its keyed state, and those to its store if that can be undone. */

@@ -2,8 +2,8 @@ package io.concordat.engine.internal.host;
 
 import io.concordat.change.internal.PurgeReport;
 import io.concordat.change.internal.PurgeState;
-import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.internal.log.PurgeableLog;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;

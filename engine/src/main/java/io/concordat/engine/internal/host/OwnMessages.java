@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.host;
 
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import java.util.ArrayList;

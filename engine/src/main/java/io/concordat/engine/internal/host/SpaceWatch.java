@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.host;
 
-import io.concordat.engine.disk.Disk;
+import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;

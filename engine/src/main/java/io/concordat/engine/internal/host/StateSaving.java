@@ -2,8 +2,8 @@ package io.concordat.engine.internal.host;
 
 import io.concordat.api.Condition;
 import io.concordat.change.internal.ReplaySettings;
-import io.concordat.engine.internal.group.GroupHost;
-import io.concordat.engine.internal.replica.Replica;
+import io.concordat.engine.internal.change.group.GroupHost;
+import io.concordat.engine.internal.order.replica.Replica;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
 import java.util.ArrayDeque;

@@ -1,10 +1,10 @@
 package io.concordat.engine.internal.legacy;
 
-import io.concordat.engine.internal.snapshot.ChunkCutter;
-import io.concordat.engine.internal.snapshot.KeyedChunks;
-import io.concordat.engine.internal.snapshot.KeyedSummary;
-import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.state.EntryCheck;
+import io.concordat.engine.internal.state.snapshot.ChunkCutter;
+import io.concordat.engine.internal.state.snapshot.KeyedChunks;
+import io.concordat.engine.internal.state.snapshot.KeyedSummary;
+import io.concordat.engine.internal.state.snapshot.Manifest.Chunk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.engine.internal.snapshot.KeyedSummary;
+import io.concordat.engine.internal.state.snapshot.KeyedSummary;
 
 /**
  * The summary of a state that {@link BucketChunks} has written. Its sections are numbered in order.

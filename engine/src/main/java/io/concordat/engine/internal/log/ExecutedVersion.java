@@ -1,12 +1,12 @@
 package io.concordat.engine.internal.log;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Completion.Awaited;
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.KeyValueStore;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
+import io.concordat.engine.internal.log.disk.Completion.Awaited;
+import io.concordat.engine.internal.log.disk.Disk;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.protocol.LogWrite.RecordKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.concordat.engine.internal.log;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.runtime.internal.Logs;

@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.log;
 
 import io.concordat.bytes.Hash;
-import io.concordat.engine.disk.KeyValueStore;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.RecordKind;
 import org.jspecify.annotations.Nullable;

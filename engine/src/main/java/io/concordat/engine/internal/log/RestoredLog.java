@@ -1,13 +1,13 @@
 package io.concordat.engine.internal.log;
 
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.engine.disk.Completion.Awaited;
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.KeyValueStore;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.RecordFormat.StoredHardState;
 import io.concordat.engine.internal.log.Watermark.OwnIncarnations;
 import io.concordat.engine.internal.log.Watermark.Owner;
+import io.concordat.engine.internal.log.disk.Completion.Awaited;
+import io.concordat.engine.internal.log.disk.Disk;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark;

@@ -2,10 +2,10 @@ package io.concordat.engine.internal.log;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Completion.Awaited;
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.KeyValueStore;
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.Completion.Awaited;
+import io.concordat.engine.internal.log.disk.Disk;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.protocol.LogWrite.RecordKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -12,7 +12,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.state.MerkleState;
-import io.concordat.engine.internal.store.StoreState;
+import io.concordat.engine.internal.state.store.StoreState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.log;
 
 import io.concordat.engine.conformance.DiskConformance;
-import io.concordat.engine.disk.InMemoryDisk;
+import io.concordat.engine.internal.log.disk.InMemoryDisk;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;

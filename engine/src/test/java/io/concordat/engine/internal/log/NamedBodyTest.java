@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.batch.Batch;
 import io.concordat.batch.LogEntry;
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.InMemoryDisk;
-import io.concordat.engine.disk.KeyValueStore;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
+import io.concordat.engine.internal.log.disk.Disk;
+import io.concordat.engine.internal.log.disk.InMemoryDisk;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart.Recovery;

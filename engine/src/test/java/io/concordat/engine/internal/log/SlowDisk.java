@@ -1,13 +1,13 @@
 package io.concordat.engine.internal.log;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Completion;
-import io.concordat.engine.disk.Completion.Awaited;
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.InMemoryDisk;
-import io.concordat.engine.disk.KeyValueStore;
-import io.concordat.engine.disk.SlotFile;
-import io.concordat.engine.disk.SnapshotFolder;
+import io.concordat.engine.internal.log.disk.Completion;
+import io.concordat.engine.internal.log.disk.Completion.Awaited;
+import io.concordat.engine.internal.log.disk.Disk;
+import io.concordat.engine.internal.log.disk.InMemoryDisk;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
+import io.concordat.engine.internal.log.disk.SlotFile;
+import io.concordat.engine.internal.log.disk.SnapshotFolder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.concordat.storage.internal.history;
 
-import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.internal.log.StoredGroups;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
 import io.concordat.runtime.internal.PortableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

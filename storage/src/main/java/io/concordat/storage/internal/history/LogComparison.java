@@ -1,8 +1,8 @@
 package io.concordat.storage.internal.history;
 
-import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.internal.log.LogPositions;
 import io.concordat.engine.internal.log.StoredGroups;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.concordat.storage.internal.legacy;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.internal.legacy.FormatOneLog;
+import io.concordat.engine.internal.log.disk.SlotFile;
 import io.concordat.runtime.internal.PartialFile;
 import io.concordat.runtime.internal.PartialFile.Access;
 import io.concordat.storage.DurableFiles;

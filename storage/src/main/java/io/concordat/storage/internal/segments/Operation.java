@@ -2,8 +2,8 @@ package io.concordat.storage.internal.segments;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.KeyValueStore.Change;
 import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.concordat.storage.internal.segments;
 
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;

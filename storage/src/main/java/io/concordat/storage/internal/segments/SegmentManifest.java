@@ -1,6 +1,6 @@
 package io.concordat.storage.internal.segments;
 
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.concordat.storage.internal.segments;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.KeyValueStore;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;

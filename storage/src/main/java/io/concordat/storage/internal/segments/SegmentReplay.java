@@ -42,7 +42,9 @@ final class SegmentReplay {
         this.segments = segments;
     }
 
-    /** @throws io.concordat.engine.disk.StorageException STORAGE_FAILED, caused by a {@link SegmentDamage} */
+    /**
+     * @throws io.concordat.engine.internal.log.disk.StorageException STORAGE_FAILED, caused by a {@link SegmentDamage}
+     */
     static SegmentReplay of(Path folder, SegmentManifest manifest) throws IOException {
         SegmentReplay replay = new SegmentReplay(folder, manifest, SegmentFolder.list(folder, manifest));
         try {

@@ -1,7 +1,7 @@
 package io.concordat.storage.internal.segments;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Completion;
+import io.concordat.engine.internal.log.disk.Completion;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.internal.FileLog;
 import java.io.IOException;
@@ -47,7 +47,7 @@ public final class SegmentStore implements FileLog {
      * Reads and checks all segments.
      *
      * @param reserve the free bytes of the file system that spare segments must not take
-     * @throws io.concordat.engine.disk.StorageException STORAGE_FAILED, caused by a {@link SegmentDamage}
+     * @throws io.concordat.engine.internal.log.disk.StorageException STORAGE_FAILED, caused by a {@link SegmentDamage}
      */
     public static SegmentStore open(Path folder, boolean sync, long reserve) throws IOException {
         Spares.Space space = Files.getFileStore(folder)::getUsableSpace;

@@ -1,8 +1,8 @@
 package io.concordat.storage.internal.segments;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Completion;
-import io.concordat.engine.disk.KeyValueStore;
+import io.concordat.engine.internal.log.disk.Completion;
+import io.concordat.engine.internal.log.disk.KeyValueStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +21,7 @@ public final class StoppedSegments implements KeyValueStore {
     /**
      * Reads and checks all segments, also the records that are no longer needed.
      *
-     * @throws io.concordat.engine.disk.StorageException STORAGE_FAILED, caused by a {@link SegmentDamage}
+     * @throws io.concordat.engine.internal.log.disk.StorageException STORAGE_FAILED, caused by a {@link SegmentDamage}
      */
     public static StoppedSegments open(Path folder) throws IOException {
         return new StoppedSegments(SegmentReplay.of(folder, SegmentManifest.read(folder)));

@@ -1,6 +1,6 @@
 package io.concordat.storage.internal.store;
 
-import io.concordat.engine.internal.store.RunCounter;
+import io.concordat.engine.internal.state.store.RunCounter;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.concordat.storage.internal.store;
 
 import io.concordat.api.DurableStore;
-import io.concordat.engine.disk.StorageException;
-import io.concordat.engine.internal.store.ProgressStream;
-import io.concordat.engine.internal.store.StoreContent;
-import io.concordat.engine.internal.store.StoreEntries;
+import io.concordat.engine.internal.log.disk.StorageException;
+import io.concordat.engine.internal.state.store.ProgressStream;
+import io.concordat.engine.internal.state.store.StoreContent;
+import io.concordat.engine.internal.state.store.StoreEntries;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.storage.DataFiles;

@@ -1,9 +1,9 @@
 package io.concordat.storage.internal.segments;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Completion.Awaited;
-import io.concordat.engine.disk.KeyValueStore.Change;
 import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.engine.internal.log.disk.Completion.Awaited;
+import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
 import io.concordat.protocol.LogWrite.RecordKind;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Completion;
-import io.concordat.engine.disk.KeyValueStore.Change;
+import io.concordat.engine.internal.log.disk.Completion;
+import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
 import io.concordat.storage.Volume;
 import io.concordat.storage.internal.segments.SegmentLog.Copy;
 import java.io.IOException;

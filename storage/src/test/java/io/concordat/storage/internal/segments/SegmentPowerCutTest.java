@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.KeyValueStore.Change;
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
+import io.concordat.engine.internal.log.disk.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;

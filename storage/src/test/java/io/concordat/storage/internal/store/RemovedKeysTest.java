@@ -8,7 +8,7 @@ import io.concordat.api.View;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.state.MerkleState;
-import io.concordat.engine.internal.store.StoreState;
+import io.concordat.engine.internal.state.store.StoreState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

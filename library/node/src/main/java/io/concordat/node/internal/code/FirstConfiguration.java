@@ -2,9 +2,9 @@ package io.concordat.node.internal.code;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.ExecutedVersion;
+import io.concordat.engine.internal.log.disk.Disk;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ConfigKeys;

@@ -1,6 +1,6 @@
 package io.concordat.node.internal.directory;
 
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.files.FileErrors;

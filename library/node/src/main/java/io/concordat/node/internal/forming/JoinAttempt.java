@@ -7,7 +7,7 @@ import io.concordat.change.internal.Invitation;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.Futures;
 import io.concordat.config.Settings;
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.files.AddressOverrides;

@@ -1,7 +1,7 @@
 package io.concordat.node.internal.http;
 
-import io.concordat.engine.internal.usage.CallTotals;
-import io.concordat.engine.internal.usage.NodeUsage;
+import io.concordat.engine.internal.execution.usage.CallTotals;
+import io.concordat.engine.internal.execution.usage.NodeUsage;
 import io.concordat.node.Json;
 import java.util.ArrayDeque;
 import java.util.Comparator;

@@ -6,7 +6,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClusterChanges;
 import io.concordat.engine.ChangeFeed;
-import io.concordat.engine.disk.Disk;
+import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ConfigKeys;

@@ -2,7 +2,7 @@ package io.concordat.node.internal.local;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.Revisions;
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile.GroupEntry;

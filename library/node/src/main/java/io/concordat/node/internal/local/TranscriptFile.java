@@ -5,9 +5,9 @@ import static java.nio.file.StandardOpenOption.CREATE;
 
 import io.concordat.api.Codec;
 import io.concordat.api.StateMachine;
-import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
-import io.concordat.engine.internal.diagnosis.WriteTranscript;
 import io.concordat.engine.internal.execution.SkipsTime.Skipped;
+import io.concordat.engine.internal.execution.diagnosis.DiagnosedMachine;
+import io.concordat.engine.internal.execution.diagnosis.WriteTranscript;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Files;

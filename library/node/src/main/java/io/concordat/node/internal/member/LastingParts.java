@@ -1,7 +1,7 @@
 package io.concordat.node.internal.member;
 
 import io.concordat.config.Settings;
-import io.concordat.engine.disk.Disk;
+import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.directory.NodeKeys;
 import io.concordat.runtime.ThreadRuntime;

@@ -2,7 +2,7 @@ package io.concordat.node.internal.member;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.usage.NodeUsage;
+import io.concordat.engine.internal.execution.usage.NodeUsage;
 import io.concordat.net.NettyTransport;
 import io.concordat.runtime.internal.CertificateFacts;
 import io.concordat.runtime.internal.ReaderFacts;

@@ -1,6 +1,6 @@
 package io.concordat.node.internal.meters;
 
-import io.concordat.engine.internal.usage.CallTotals;
+import io.concordat.engine.internal.execution.usage.CallTotals;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Meter;

@@ -2,7 +2,7 @@ package io.concordat.node.internal.meters;
 
 import static io.concordat.runtime.internal.ControlCharacters.escape;
 
-import io.concordat.engine.internal.usage.NodeUsage;
+import io.concordat.engine.internal.execution.usage.NodeUsage;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;

@@ -2,8 +2,8 @@ package io.concordat.node.internal.restore;
 
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.GroupDefinition;
-import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
-import io.concordat.engine.internal.snapshot.ForeignSnapshot;
+import io.concordat.engine.internal.state.snapshot.DamagedSnapshotException;
+import io.concordat.engine.internal.state.snapshot.ForeignSnapshot;
 import io.concordat.files.BackupFile;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.remote.Backup;

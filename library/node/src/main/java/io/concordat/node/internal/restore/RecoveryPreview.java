@@ -2,10 +2,10 @@ package io.concordat.node.internal.restore;
 
 import io.concordat.batch.Bundle;
 import io.concordat.change.GroupDefinition;
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.host.restore.LogSurvey;
 import io.concordat.engine.internal.log.StoredLog;
-import io.concordat.engine.internal.restore.LogSurvey;
-import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.log.disk.StorageException;
+import io.concordat.engine.internal.state.snapshot.Manifest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

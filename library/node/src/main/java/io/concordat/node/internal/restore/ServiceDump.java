@@ -8,7 +8,7 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.InitialState;
-import io.concordat.engine.internal.restore.SavedStates;
+import io.concordat.engine.internal.host.restore.SavedStates;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.BackupFile;
 import io.concordat.files.ClusterFile;

@@ -1,7 +1,7 @@
 package io.concordat.node.internal.restore;
 
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.engine.internal.restore.SavedStates;
+import io.concordat.engine.internal.host.restore.SavedStates;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.NodeFile;

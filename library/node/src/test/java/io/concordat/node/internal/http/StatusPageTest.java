@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the node gives to the status page and to the alert rules. A browser runs in checks/acceptance/run status-page. */
+/**
+ * What the node gives to the status page and to the alert rules. A browser runs in checks/acceptance/run status-page.
+ */
 @Timeout(60)
 @Tag("slow")
 class StatusPageTest {

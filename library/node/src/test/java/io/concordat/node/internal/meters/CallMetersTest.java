@@ -2,7 +2,7 @@ package io.concordat.node.internal.meters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.engine.internal.usage.CallTotals;
+import io.concordat.engine.internal.execution.usage.CallTotals;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;

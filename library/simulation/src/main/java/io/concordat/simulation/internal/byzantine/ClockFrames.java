@@ -8,8 +8,8 @@ import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.crypto.wire.EnvelopeWire.EnvelopeHeader;
 import io.concordat.crypto.wire.EnvelopeWire.SignedHeader;
-import io.concordat.engine.internal.clocks.ClockMessage;
-import io.concordat.engine.internal.clocks.ClockMessage.ClockAnswer;
+import io.concordat.engine.internal.order.clocks.ClockMessage;
+import io.concordat.engine.internal.order.clocks.ClockMessage.ClockAnswer;
 import io.concordat.transport.Frame;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.concordat.simulation.internal.disk;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.KeyValueStore.Change;
-import io.concordat.engine.disk.SlotFile;
+import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
+import io.concordat.engine.internal.log.disk.SlotFile;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.disk.SimulatedDisk.SyncObserver;
 import java.util.ArrayDeque;

@@ -2,8 +2,8 @@ package io.concordat.simulation.internal.disk;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.InMemoryFolder;
-import io.concordat.engine.disk.KeyValueStore.Change;
+import io.concordat.engine.internal.log.disk.InMemoryFolder;
+import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.disk.DiskContents.SlotContents;
 import io.concordat.simulation.internal.time.Incarnation;

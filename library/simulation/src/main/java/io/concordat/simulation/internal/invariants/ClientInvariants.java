@@ -4,7 +4,7 @@ import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.engine.internal.diagnosis.FailedCall;
+import io.concordat.engine.internal.execution.diagnosis.FailedCall;
 import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.machines.TypedModel;

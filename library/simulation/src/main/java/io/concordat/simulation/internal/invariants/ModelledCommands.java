@@ -1,7 +1,7 @@
 package io.concordat.simulation.internal.invariants;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.diagnosis.EarlierCommands;
+import io.concordat.engine.internal.execution.diagnosis.EarlierCommands;
 import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.concordat.simulation.internal.machines;
 
 import io.concordat.api.KeyRange;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.store.StoreDatabase;
+import io.concordat.engine.internal.state.store.StoreDatabase;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.concordat.simulation.internal.monitor;
 import io.concordat.bytes.MalformedException;
 import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Verifier.BadSignatureException;
-import io.concordat.engine.internal.epoch.EpochMessage;
+import io.concordat.engine.internal.change.epoch.EpochMessage;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.protocol.Message;

@@ -6,7 +6,7 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier;
-import io.concordat.engine.internal.restore.LogReplay;
+import io.concordat.engine.internal.host.restore.LogReplay;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.raft.RaftFactory;

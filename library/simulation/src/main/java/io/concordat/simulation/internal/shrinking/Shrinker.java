@@ -1,6 +1,6 @@
 package io.concordat.simulation.internal.shrinking;
 
-import io.concordat.engine.internal.diagnosis.EarlierCommands;
+import io.concordat.engine.internal.execution.diagnosis.EarlierCommands;
 import io.concordat.simulation.Simulation;
 import io.concordat.simulation.Simulation.Shrunk;
 import io.concordat.simulation.SimulationResult;

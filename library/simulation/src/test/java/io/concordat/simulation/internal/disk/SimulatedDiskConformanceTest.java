@@ -2,8 +2,8 @@ package io.concordat.simulation.internal.disk;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.conformance.DiskConformance;
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.KeyValueStore.Change;
+import io.concordat.engine.internal.log.disk.Disk;
+import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.internal.disk.SimulatedDisk.SyncObserver;
 import io.concordat.simulation.internal.time.Incarnation;

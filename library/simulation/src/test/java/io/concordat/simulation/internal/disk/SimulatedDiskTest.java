@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Completion;
-import io.concordat.engine.disk.KeyValueStore.Change;
-import io.concordat.engine.disk.SlotFile;
+import io.concordat.engine.internal.log.disk.Completion;
+import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
+import io.concordat.engine.internal.log.disk.SlotFile;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.internal.disk.SimulatedDisk.SyncObserver;
 import io.concordat.simulation.internal.time.Incarnation;

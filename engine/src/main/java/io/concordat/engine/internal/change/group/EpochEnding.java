@@ -1,0 +1,127 @@
+package io.concordat.engine.internal.change.group;
+
+import io.concordat.batch.Bundle;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.Change;
+import io.concordat.change.internal.Charters;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Handover;
+import io.concordat.change.internal.HandoverCertificate;
+import io.concordat.crypto.Signer;
+import io.concordat.engine.internal.change.epoch.EpochExchange;
+import io.concordat.engine.internal.change.epoch.EpochLinks;
+import io.concordat.engine.internal.change.epoch.EpochMessage;
+import io.concordat.engine.internal.change.epoch.HandoverSignatures;
+import io.concordat.engine.internal.order.replica.Replica;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica's part in ending its epoch. In a group other than 0 it submits what group 0 has decided. When it has
+ * executed and synced the change, it signs the handover and collects the others' signatures. Confined to the loop.
+ */
+final class EpochEnding {
+    private final Replica replica;
+    private final EpochLinks links;
+    private final EpochExchange exchange;
+    private final HandoverSignatures signatures;
+    private @Nullable Bundle adoption;
+    private @Nullable Own own;
+
+    /** {@code signature} is null at a learner. */
+    private record Own(Handover handover, Configuration next, @Nullable Bytes signature) {}
+
+    EpochEnding(Replica replica, EpochLinks links, EpochExchange exchange) {
+        this.replica = replica;
+        this.links = links;
+        this.exchange = exchange;
+        this.signatures = new HandoverSignatures(replica.context.history().roster(), replica.context.verifier(), links);
+    }
+
+    private long epoch() {
+        return replica.context.history().epoch();
+    }
+
+    /** Whether this replica waits for a certificate. {@code decided}: the newest history of group 0. */
+    boolean underWay(EpochHistory decided) {
+        Configuration newest = decided.configuration();
+        boolean behind = newest != null && newest.epochOf(replica.context.groupId()) > epoch();
+        return exchange.known().epoch() == epoch() && (own != null || behind);
+    }
+
+    private boolean adopts(EpochHistory decided) {
+        Configuration newest = decided.configuration();
+        int group = replica.context.groupId();
+        return group != 0 && newest != null && Charters.ends(newest, group, epoch());
+    }
+
+    /** Whether this replica has yet to submit what group 0 has decided. */
+    boolean isToBegin(EpochHistory decided) {
+        return own == null && adoption == null && adopts(decided);
+    }
+
+    /** Sends again what may have been lost. */
+    void repeat(EpochHistory decided) {
+        signatures.forgive();
+        if (own != null) {
+            send(own);
+        } else if (replica.context.votes() && adopts(decided)) {
+            adoption = adoption == null ? adoption(decided) : adoption;
+            replica.submit(adoption);
+        }
+    }
+
+    private Bundle adoption(EpochHistory decided) {
+        Signer signer = replica.context.setup().signer();
+        Bytes change = new Change.Adoption(
+                        decided.into(decided.epoch()), Objects.requireNonNull(decided.configuration()))
+                .encode();
+        Bundle.Identity from = new Bundle.Identity(
+                decided.cluster(),
+                replica.context.groupId(),
+                Hash.of(change).bytes().slice(0, 16),
+                signer.publicKey());
+        return Bundle.change(from, change, replica.context.setup().signing() ? signer::sign : header -> Bytes.EMPTY);
+    }
+
+    /** The replica has executed the last entry of the epoch, and has synced it. */
+    void synced(Handover handover, Configuration next) {
+        Bytes signature = null;
+        if (replica.context.votes()) {
+            signature = replica.context
+                    .counters()
+                    .counting(replica.context.setup().signer())
+                    .sign(handover.signedBytes());
+            signatures.add(replica.context.self(), signature);
+        }
+        own = new Own(handover, next, signature);
+        send(own);
+        collect();
+    }
+
+    private void send(Own ended) {
+        Bytes signature = ended.signature();
+        if (signature != null) {
+            links.connected().forEach(node -> links.send(node, new EpochMessage.Ended(epoch(), signature)));
+        }
+    }
+
+    void received(int from, EpochMessage.Ended theirs) {
+        if (theirs.epoch() == epoch()) {
+            signatures.add(from, theirs.signature());
+            collect();
+        }
+    }
+
+    private void collect() {
+        Own ended = own;
+        if (ended != null && exchange.known().epoch() == epoch()) {
+            HandoverCertificate certificate = signatures.certificate(ended.handover());
+            if (certificate != null) {
+                exchange.certified(certificate, ended.next(), replica.context.now());
+            }
+        }
+    }
+}

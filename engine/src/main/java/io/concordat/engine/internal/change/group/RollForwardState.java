@@ -1,0 +1,133 @@
+package io.concordat.engine.internal.change.group;
+
+import io.concordat.api.View;
+import io.concordat.batch.GroupContext;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.change.epoch.EntryChain;
+import io.concordat.engine.internal.context.EndedState;
+import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.execution.EpochEnd;
+import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.execution.apply.EpochExecution;
+import io.concordat.engine.internal.log.disk.StorageException;
+import io.concordat.engine.internal.state.snapshot.LoadedSnapshot;
+import io.concordat.engine.internal.state.snapshot.Manifest;
+import io.concordat.engine.internal.state.snapshot.SnapshotStore;
+import io.concordat.engine.internal.state.snapshot.SnapshotWriter;
+import io.concordat.error.StartRefused;
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a {@link RollForward}, and the machine that works on it. The base of each epoch is written, so that a
+ * restart continues there. Blocks. Confined to the applying loop, except for {@link #cancel}.
+ */
+final class RollForwardState {
+    private final GroupParts parts;
+    private final SnapshotStore store;
+    private final MachineCalls calls;
+
+    /** The state between two epochs. */
+    private @Nullable FrozenGroup carried;
+
+    private @Nullable EpochExecution execution;
+    private @Nullable Manifest written;
+
+    RollForwardState(GroupParts parts) {
+        this.parts = parts;
+        this.store = parts.snapshots.store;
+        this.calls = new MachineCalls(parts.name, parts.counters.failures);
+        // These states are in quarantine, as those of a restart are.
+        calls.settleUnless(() -> true);
+    }
+
+    /**
+     * Opens the machine of the epoch of {@code from}.
+     *
+     * @param ofReplica the state with which the replica has just left, if there was one
+     */
+    void open(RollForwardStart from, @Nullable FrozenGroup ofReplica, EpochHistory known)
+            throws IOException, MalformedException, StartRefused {
+        // On a base, the replica's machine may have written in open(), and this one would do so again.
+        long least =
+                Math.max(from.position().index(), known.boundary(from.epoch()).index() + 1);
+        FrozenGroup frozen = ofReplica != null && ofReplica.index() >= least ? ofReplica : carried;
+        carried = null;
+        GroupContext context = known.context(from.epoch());
+        GroupMachine machine;
+        if (frozen == null) {
+            LoadedSnapshot loaded =
+                    LoadedSnapshot.load(store, Objects.requireNonNull(from.snapshot(), "the state cannot be frozen"));
+            HostSetup setup = setup(from, loaded.state(), known);
+            machine = loaded.restore(context, setup.limits(), setup.settings(), machines(setup));
+        } else {
+            HostSetup setup = setup(from, frozen.view(), known);
+            machine = GroupMachine.continuing(frozen, context, setup.limits(), setup.settings(), machines(setup));
+        }
+        parts.storeSpace.watch(machine.isOnDisk() ? machine.keyedStore() : null);
+        EpochExecution.Expected expected =
+                new EpochExecution.Expected(parts.name, parts.node.confirmed(), store, index -> {
+                    throw StorageException.failed(
+                            "its code gives another state at index " + index + " than it had before its restart", null);
+                });
+        execution = new EpochExecution(machine, known, from.epoch(), parts.node.verifier(), expected);
+    }
+
+    /** A base holds the configuration of its epoch, so no other member has to keep that. */
+    private HostSetup setup(RollForwardStart from, View state, EpochHistory known)
+            throws IOException, MalformedException, StartRefused {
+        Configuration charter = from.charter();
+        if (charter == null) {
+            EpochEnd end = EpochEnd.read(state);
+            if (end == null
+                    || !end.next()
+                            .digest()
+                            .equals(known.into(from.epoch()).handover().configuration())) {
+                throw new IOException("it lacks the configuration");
+            }
+            charter = end.next().charterOf(parts.id);
+        }
+        String obstacle = RollForwardStart.obstacle(parts, from.epoch(), charter, known);
+        if (obstacle != null) {
+            throw new IOException(obstacle);
+        }
+        return parts.node.epochs().setup(charter);
+    }
+
+    private MachineSource machines(HostSetup setup) {
+        return new MachineSource(ReplicaStart.group(setup, parts.id).machines(), calls, false, store.checkpoints());
+    }
+
+    /** Executes some of the {@code entries}. Returns the next base once it is durable, and null before. */
+    @Nullable
+    Manifest step(EntryChain entries) throws IOException, MalformedException {
+        EpochExecution running = Objects.requireNonNull(execution);
+        if (!running.isComplete()) {
+            running.execute(entries.take());
+            return null;
+        }
+        EndedState ended = running.ended();
+        Manifest base = SnapshotWriter.writeNow(store, ended.frozen(), ended.metadata());
+        // Each checkpoint keeps the data that later commands replace.
+        if (written != null) {
+            store.remove(written);
+        }
+        written = base;
+        carried = ended.frozen();
+        execution = null;
+        return base;
+    }
+
+    /** Interrupts a call of the machine, and prevents further ones. Any thread. */
+    void cancel() {
+        calls.cancel();
+    }
+}

@@ -1,5 +1,0 @@
-/** Explains the mistakes of a user's state machine in tests: the first key that differs, and its exceptions. */
-@NullMarked
-package io.concordat.engine.internal.diagnosis;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,130 @@
+package io.concordat.engine.internal.execution.apply;
+
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.usage.GroupUsage;
+import io.concordat.runtime.HostRuntime.Loop;
+import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Copies a state's metrics on the applying loop, so that any thread can read them through the public members. */
+public final class MachineGauges {
+    private static final long REFRESH_NANOS = 1_000_000_000;
+    private static final long IDLE_REFRESH_NANOS = 30 * REFRESH_NANOS;
+
+    public final RoomWatch room;
+
+    private final ReplicaContext context;
+    private final ApplyLoop loop;
+    private final GroupUsage usage;
+    private final Supplier<GroupMachine> current;
+    private final BooleanSupplier sampled;
+    /** Not null while the next refresh is a late one. */
+    private volatile Loop.@Nullable Timer idleRefresh;
+
+    private long busyNanosSinceMetrics;
+
+    private volatile SortedMap<String, Long> metrics;
+    private volatile long stateBytes;
+    private volatile long timersOverdueMillis;
+    private volatile long clusterNanos;
+
+    /** Each refresh asks {@code sampled} whether the state has its sample. Until then the group is not idle. */
+    MachineGauges(ReplicaContext context, ApplyLoop loop, Supplier<GroupMachine> current, BooleanSupplier sampled) {
+        this.context = context;
+        this.loop = loop;
+        this.usage = context.usage();
+        this.current = current;
+        this.sampled = sampled;
+        GroupMachine first = current.get();
+        this.clusterNanos = first.effectiveNanos();
+        this.metrics = first.metrics();
+        this.room = new RoomWatch(
+                context.group().name(),
+                context.setup().settings(),
+                first.useOfGroup(),
+                first.useOfFullestClients(),
+                metrics);
+    }
+
+    void start() {
+        loop.onStop(this::cancelIdleRefresh);
+        loop.schedule(REFRESH_NANOS, this::refresh);
+    }
+
+    private void refresh() {
+        GroupMachine machine = current.get();
+        SortedMap<String, Long> before = metrics;
+        readMetrics();
+        busyNanosSinceMetrics = 0;
+        long now = context.parts().node.now();
+        context.parts().counters.views.sample(context.group().name(), machine.keyedStore(), now);
+        room.refresh(machine.useOfGroup(), machine.useOfFullestClients(), metrics);
+        boolean idle = sampled.getAsBoolean()
+                && metrics.equals(before)
+                && context.parts().sleeps();
+        Loop.Timer next = loop.schedule(idle ? IDLE_REFRESH_NANOS : REFRESH_NANOS, this::refresh);
+        idleRefresh = idle ? next : null;
+    }
+
+    private void readMetrics() {
+        GroupMachine machine = current.get();
+        metrics = machine.metrics();
+        usage.counted(machine.mapSizes());
+    }
+
+    /** A loop that is never idle runs its timers only after hundreds of tasks, so gauges would miss an overload. */
+    void refreshMetricsAfter(long busyNanos) {
+        busyNanosSinceMetrics += busyNanos;
+        if (busyNanosSinceMetrics > REFRESH_NANOS) {
+            busyNanosSinceMetrics = 0;
+            loop.execute(this::readMetrics);
+        }
+    }
+
+    /** The machine was called, so its metrics may change. */
+    void refreshSoon() {
+        if (idleRefresh != null) {
+            cancelIdleRefresh();
+            idleRefresh = null;
+            loop.schedule(REFRESH_NANOS, this::refresh);
+        }
+    }
+
+    private void cancelIdleRefresh() {
+        Loop.Timer late = idleRefresh;
+        if (late != null) {
+            late.cancel();
+        }
+    }
+
+    void stateChanged() {
+        refreshSoon();
+        GroupMachine machine = current.get();
+        stateBytes = machine.stateBytes();
+        timersOverdueMillis = machine.timersOverdueMillis();
+        room.executed(stateBytes, machine::useOfFullestClients);
+        clusterNanos = machine.effectiveNanos();
+    }
+
+    /** See {@link GroupMachine#timersOverdueMillis}. */
+    public long timersOverdueMillis() {
+        return timersOverdueMillis;
+    }
+
+    public long stateBytes() {
+        return stateBytes;
+    }
+
+    /** Of the last executed batch. */
+    public long clusterNanos() {
+        return clusterNanos;
+    }
+
+    /** The metrics of the state machine, about a second old. */
+    public SortedMap<String, Long> metrics() {
+        return metrics;
+    }
+}

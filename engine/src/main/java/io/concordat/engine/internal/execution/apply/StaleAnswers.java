@@ -1,0 +1,69 @@
+package io.concordat.engine.internal.execution.apply;
+
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.engine.internal.context.LocalReads;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.context.Trust.Use;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.error.ErrorCode;
+import io.concordat.runtime.internal.OutboxRead;
+import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Answers {@link LocalReads} in one epoch, unless the state is in doubt. Confined to the applying loop. */
+final class StaleAnswers implements LocalReads.State {
+    private static final Outcome STOPPED = LocalReads.notReady("this member has stopped");
+
+    private final StateStanding standing;
+
+    private final MachineCalls calls;
+    private final RelayAnswers relays;
+    private final Supplier<@Nullable GroupMachine> running;
+
+    /** {@code running} returns null once the replica has stopped, which may be in the middle of a command. */
+    StaleAnswers(
+            ReplicaContext context, MachineCalls calls, RelayAnswers relays, Supplier<@Nullable GroupMachine> running) {
+
+        this.standing = context.parts().standing;
+        this.calls = calls;
+        this.relays = relays;
+        this.running = running;
+    }
+
+    /** An interrupt would close the file channels of a durable store. */
+    @Override
+    public boolean toleratesInterrupts() {
+        GroupMachine machine = running.get();
+        return machine == null || !machine.hasDurableStore();
+    }
+
+    @Override
+    public Outcome answer(Bytes query) {
+        GroupMachine machine = running.get();
+        if (machine == null) {
+            return STOPPED;
+        }
+        if (!standing.allows(Use.ACT_ALONE)) {
+            return LocalReads.notReady("the state of this member differs from that of other members");
+        }
+        try {
+            OutboxRead read = OutboxRead.in(query);
+            if (read != null) {
+                return new Outcome.Reply(calls.keepingInterrupts(
+                        () -> relays.answer(read, machine).encode()));
+            }
+            Bytes reply = calls.keepingInterrupts(() -> machine.query(query));
+            // A copy, as from a socket: the caller may change the array of a reply that is part of the state.
+            return new Outcome.Reply(Bytes.wrap(reply.toArray()));
+        } catch (CancellationException e) {
+            return STOPPED;
+        } catch (IllegalStateException | MalformedException e) {
+            return new Outcome.Refused(ErrorCode.INTERNAL.name(), String.valueOf(e.getMessage()));
+        }
+    }
+}

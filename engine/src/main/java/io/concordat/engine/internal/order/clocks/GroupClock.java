@@ -1,0 +1,40 @@
+package io.concordat.engine.internal.order.clocks;
+
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.Revisions;
+import io.concordat.config.Membership.Member;
+import io.concordat.config.internal.FaultModel;
+import io.concordat.engine.HostSetup;
+import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.internal.ChecksDates.Dates;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The date for one group in one epoch. Thread-safe. */
+@FunctionalInterface
+public interface GroupClock {
+    /** Null while there is none, so that nothing may be proposed or judged. */
+    @Nullable
+    Dates now();
+
+    /** {@code lastDate}: see {@link ClusterClock#logged}. */
+    static GroupClock of(ClusterClock cluster, HostSetup epoch, long lastDate) {
+        Clock own = epoch.runtime().clock();
+        if (EpochSettings.decode(epoch.settings()).revision() < Revisions.CLUSTER_CLOCK) {
+            return () -> Dates.exactly(own.wallMillis());
+        }
+        cluster.logged(lastDate);
+        List<Integer> voters =
+                epoch.genesis().members().stream().map(Member::node).toList();
+        FaultModel faults = FaultModel.of(epoch.protocol().replies().everyMember());
+        if (Set.of("raft", "pbft").contains(epoch.protocol().name())) {
+            return () -> cluster.dates(voters, faults);
+        }
+        // A program's own protocol may commit without a majority.
+        return () -> {
+            Dates agreed = cluster.dates(voters, faults);
+            return agreed == null ? Dates.exactly(own.wallMillis()) : agreed;
+        };
+    }
+}

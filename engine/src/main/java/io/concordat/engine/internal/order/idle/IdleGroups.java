@@ -1,0 +1,26 @@
+package io.concordat.engine.internal.order.idle;
+
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.context.PeerIncarnations;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** What the groups of a node share so that idle ones cost little. Thread-safe. */
+public final class IdleGroups {
+    final ElectionTurns turns;
+    final ReadingDelay readingDelay;
+
+    /** The groups that are {@link Activity#BUSY}. */
+    final AtomicInteger busyGroups = new AtomicInteger();
+
+    private final SharedHeartbeats heartbeats;
+
+    public IdleGroups(HostSetup setup, PeerIncarnations incarnations, int electionTurns) {
+        this.turns = new ElectionTurns(electionTurns);
+        this.readingDelay = new ReadingDelay(setup.runtime().clock(), setup.transport()::afterReading);
+        this.heartbeats = new SharedHeartbeats(setup, incarnations);
+    }
+
+    public SharedHeartbeats heartbeats() {
+        return heartbeats;
+    }
+}

@@ -1,0 +1,90 @@
+package io.concordat.engine.internal.order.replica;
+
+import io.concordat.change.internal.Dismissal;
+import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.context.ReplicaLoop;
+import io.concordat.error.ErrorCode;
+import io.concordat.protocol.AdminRequest;
+import io.concordat.protocol.Effect;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.Protocol;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** Requests of administrators, and of the node itself, that the protocol has not answered yet. Confined to the loop. */
+final class AdminRequests {
+    private static final int MOST_OPEN = 16;
+    private static final long LONGEST_TRANSFER_NANOS = 5_000_000_000L; // a protocol answers long before
+
+    private final ReplicaLoop replica;
+    private final Protocol protocol;
+    private final TreeMap<Long, Consumer<AdminRequest.Outcome>> open = new TreeMap<>();
+    private long last;
+
+    AdminRequests(ReplicaLoop replica, Protocol protocol) {
+        this.replica = replica;
+        this.protocol = protocol;
+    }
+
+    void request(AdminRequest request, Consumer<AdminRequest.Outcome> requester) {
+        if (open.size() >= MOST_OPEN) {
+            requester.accept(new AdminRequest.Outcome.Refused(
+                    ErrorCode.BUSY,
+                    open.size() + " requests of administrators are already in progress; try again later"));
+            return;
+        }
+        open.put(++last, requester);
+        replica.step(new Event.AdminRequested(last, request));
+    }
+
+    /** For the needs of a member, which wants no answer. The protocol chooses the index. */
+    void requestSnapshot() {
+        request(new AdminRequest.TakeSnapshot(), outcome -> {});
+    }
+
+    /** To {@code node}, 0 for any other. {@code then} runs once another leads or the transfer failed. Any thread. */
+    void transferLeadership(int node, Runnable then) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        CompletableFuture<Void> unused = over.thenRun(then);
+        replica.postAlways(() -> {
+            if (replica.stopped || !replica.role().role().leads()) {
+                over.complete(null);
+                return;
+            }
+            replica.loop.schedule(LONGEST_TRANSFER_NANOS, () -> over.complete(null));
+            // The step that answers may also change the role, and the status must show that first.
+            replica.guarded(() -> request(
+                    new AdminRequest.TransferLeadership(node),
+                    outcome -> replica.postAlways(() -> over.complete(null))));
+        });
+    }
+
+    /** Answers at once, with the leader that this replica still follows. */
+    AdminRequest.Outcome dismiss(Dismissal dismissal) {
+        Protocol.Status now = protocol.status();
+        if (dismissal.epoch() != now.epoch()) {
+            return new AdminRequest.Outcome.Refused(ErrorCode.NOT_READY, "it is in epoch " + now.epoch());
+        }
+        return protocol.dismissLeader(dismissal.view())
+                ? new AdminRequest.Outcome.Leads(now.leader(), now.term())
+                : new AdminRequest.Outcome.Refused(ErrorCode.USAGE, "this protocol cannot dismiss its leader");
+    }
+
+    void done(Effect.AdminDone done) {
+        Consumer<AdminRequest.Outcome> requester = open.remove(done.requestId());
+        if (requester != null) {
+            requester.accept(done.outcome());
+        }
+    }
+
+    boolean isEmpty() {
+        return open.isEmpty();
+    }
+
+    void refuseAll(ClientFrames.Refusal why) {
+        while (!open.isEmpty()) {
+            open.pollFirstEntry().getValue().accept(new AdminRequest.Outcome.Refused(why.error(), why.message()));
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.concordat.engine.internal.order.replica;
+
+import io.concordat.engine.internal.context.ReplicaLoop;
+import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.apply.Applier;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.Protocol;
+import io.concordat.runtime.internal.SignsCheckpoints;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a protocol the state hashes for its checkpoints, and tells it which it may sign. Confined to the loop. */
+final class CheckpointRoots {
+    private static final long WAIT_NANOS = 60_000_000_000L;
+
+    private final Applier applier;
+    private final ReplicaLoop replica;
+    private final @Nullable SignsCheckpoints signer;
+
+    CheckpointRoots(Applier applier, ReplicaLoop replica, Protocol protocol) {
+        this.applier = applier;
+        this.replica = replica;
+        this.signer = protocol instanceof SignsCheckpoints signs ? signs : null;
+        compared();
+    }
+
+    /** Fingerprints have been compared. */
+    void compared() {
+        if (signer != null) {
+            signer.stateConfirmedAt(applier.divergence.confirmedIndex());
+        }
+    }
+
+    /**
+     * Hashes a frozen view off the loop. An index that is not reached in time is skipped: the protocol asks for later
+     * ones.
+     */
+    void read(long index) {
+        applier.freezeCheckpoint(index, WAIT_NANOS, (frozen, signable) -> {
+            if (frozen != null || applier.applied() == index) {
+                applier.hasher.hash(frozen, FrozenGroup::content, content -> {
+                    applier.blocking.checkpoint(content != null);
+                    if (content != null) {
+                        replica.post(
+                                () -> report(new Event.RootRead(index, content.root(), content.bytes()), signable));
+                    }
+                });
+            }
+        });
+    }
+
+    /** A member that signs nothing still needs its hashes, to move its window with the proofs of the others. */
+    private void report(Event.RootRead root, boolean signable) {
+        if (signer != null) {
+            signer.withholdCheckpoints(!signable);
+        }
+        if (signer != null || signable) {
+            replica.step(root);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.concordat.engine.internal.order.replica;
+
+import io.concordat.engine.internal.context.ConfirmedStates;
+import io.concordat.engine.internal.context.Outvoted;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.Trust.Use;
+import io.concordat.engine.internal.execution.apply.Applier;
+import io.concordat.engine.internal.state.snapshot.Fingerprint;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the members that can repair a replica whose replay differs. That a member runs is not enough: it may have been
+ * away, and have executed the same entries with the changed code for the first time. So the replica sends the confirmed
+ * fingerprints in place of its own, and asks who continues them. Confined to the loop.
+ */
+final class ConfirmedSources {
+    private final ReplicaContext context;
+    private final Applier applier;
+    private final ConfirmedStates confirmed;
+    private final SortedSet<Integer> sources = new TreeSet<>();
+
+    ConfirmedSources(ReplicaContext context, Applier applier) {
+        this.context = context;
+        this.applier = applier;
+        this.confirmed = context.parts().node.confirmed();
+    }
+
+    /** Once a second. It begins during the replay, because the peers keep only their recent fingerprints. */
+    void ask() {
+        long index = confirmed.indexOf(context.groupId());
+        if (index > 0 && !context.parts().standing.allows(Use.SIGN)) {
+            for (int voter : applier.divergence.voters()) {
+                confirmed
+                        .of(context.groupId())
+                        .forEach(each -> context.parts().peers.send(voter, each));
+                context.parts().peers.send(voter, new Fingerprint(Fingerprint.SOURCE_WANTED, index, 0));
+            }
+        }
+    }
+
+    void received(int from, Fingerprint message) {
+        if (message.part() == Fingerprint.SOURCE_WANTED && continues(from, message.index())) {
+            context.parts().peers.send(from, new Fingerprint(Fingerprint.SOURCE, message.index(), 0));
+        } else if (message.part() == Fingerprint.SOURCE
+                && message.index() == confirmed.indexOf(context.groupId())
+                && applier.divergence.voters().contains(from)) {
+            sources.add(from);
+        }
+    }
+
+    private boolean continues(int asker, long index) {
+        return applier.replay.trustsState()
+                && (applier.replay.upholds(index) || applier.divergence.agreesWith(asker, index));
+    }
+
+    /** Null unless at least one of the sources is correct. */
+    @Nullable
+    Outvoted found() {
+        return sources.size() < context.history().roster().oneCorrect()
+                ? null
+                : new Outvoted(List.copyOf(sources), context.parts().standing.differsAt());
+    }
+}

@@ -1,0 +1,87 @@
+package io.concordat.engine.internal.order.replica;
+
+import io.concordat.api.Condition;
+import io.concordat.change.internal.DateTolerance;
+import io.concordat.change.internal.LocalOverrides;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.order.clocks.GroupClock;
+import io.concordat.protocol.Effect;
+import io.concordat.protocol.Protocol;
+import io.concordat.runtime.internal.ChecksDates;
+import io.concordat.runtime.internal.ChecksDates.Dates;
+import io.concordat.runtime.internal.ChecksDates.Misdated;
+import io.concordat.runtime.internal.Logs;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Shows the date to a protocol that checks dates, and reports the proposals that it refuses. Confined to the loop. */
+final class DateWatch {
+    private static final Logger LOG = Logs.of(DateWatch.class);
+    private static final long REPEAT_NANOS = 600_000_000_000L;
+
+    private final ReplicaContext context;
+    private final @Nullable ChecksDates checking;
+    private final GroupClock clock;
+    private final long toleranceMillis;
+    private @Nullable Dates dates;
+    private long loggedAt = Long.MIN_VALUE;
+
+    DateWatch(ReplicaContext context, Protocol protocol) {
+        this.context = context;
+        this.checking = protocol instanceof ChecksDates checks ? checks : null;
+        this.clock = context.newGroupClock();
+        this.toleranceMillis = DateTolerance.millis(context.setup().settings());
+        context.conditions().warn(Condition.DATE_REFUSED, null);
+    }
+
+    void beforeStep() {
+        if (checking != null) {
+            dates = clock.now();
+            checking.dates(dates);
+        }
+    }
+
+    void afterStep(List<Effect> effects) {
+        if (checking == null || dates == null) {
+            return;
+        }
+        Misdated refused = checking.misdated();
+        if (refused != null) {
+            report(refused, dates);
+        }
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.Apply apply && !apply.entries().isEmpty()) {
+                long date =
+                        apply.entries().get(apply.entries().size() - 1).batch().wallMillis();
+                if (date >= dates.earliest() - toleranceMillis && date - toleranceMillis <= dates.latest()) {
+                    context.conditions().warn(Condition.DATE_REFUSED, null);
+                }
+            }
+        }
+    }
+
+    /** Only a warning, because one malicious primary can cause it at all backups. */
+    private void report(Misdated refused, Dates own) {
+        context.conditions()
+                .warn(
+                        Condition.DATE_REFUSED,
+                        "it does not vote for the dates of node " + refused.primary() + ", which are further off than "
+                                + DateTolerance.KEY + ". Compare the members' clocks");
+        if (context.now() >= loggedAt + REPEAT_NANOS) {
+            loggedAt = context.now();
+            LOG.warn(
+                    "group {}: this node refuses a proposal of node {}, because its date {} is more than {} s from {}."
+                            + " That node is faulty, or clocks are wrong, or the proposal has arrived that late. If the"
+                            + " group stands still, correct the clocks, or restart the members with a larger {} in"
+                            + " node.toml.",
+                    context.group().name(),
+                    refused.primary(),
+                    Instant.ofEpochMilli(refused.wallMillis()),
+                    toleranceMillis / 1_000,
+                    Instant.ofEpochMilli(own.present()),
+                    LocalOverrides.PREFIX + DateTolerance.KEY);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.concordat.engine.internal.order.replica;
+
+import io.concordat.change.internal.MemberNames;
+import io.concordat.change.internal.Rotation;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.protocol.Effect;
+import io.concordat.runtime.internal.Logs;
+import org.slf4j.Logger;
+
+/** Logs one line for each new leader, and for each time this member gives up its leader. Keeps the reason. */
+final class LeaderLog {
+    private static final Logger LOG = Logs.of(LeaderLog.class);
+
+    private LeaderLog() {}
+
+    static void changed(ReplicaContext context, Effect.RoleChanged before, Effect.RoleChanged change) {
+        if (before.leader() == change.leader() && before.term() == change.term()) {
+            return;
+        }
+        String term = context.everyMember() ? "view" : "term";
+        String group = context.group().name();
+        String reason = change.reason().isEmpty() ? before.reason() : change.reason();
+        if (!change.reason().isEmpty()) {
+            log(
+                    reason,
+                    "group {}: this node has left {} {} and asks for another leader: {}",
+                    group,
+                    term,
+                    before.term(),
+                    change.reason());
+            if (context.everyMember()) {
+                context.parts().counters.lastViewChange = "left view " + before.term() + " of epoch "
+                        + context.history().epoch() + ": " + change.reason();
+            }
+        }
+        if (change.leader() != 0) {
+            String leader = context.history()
+                    .roster()
+                    .member(change.leader())
+                    .map(MemberNames::shown)
+                    .orElse(Integer.toString(change.leader()));
+            log(reason, "group {}: node {} leads {} {}", group, leader, term, change.term());
+        }
+    }
+
+    /** Planned turns would write megabytes a day for each group, and push the audit lines out of the log file. */
+    private static void log(String reason, String pattern, Object... arguments) {
+        if (reason.endsWith(Rotation.HAD_ITS_TURN)) {
+            LOG.debug(pattern, arguments);
+        } else {
+            LOG.info(pattern, arguments);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.concordat.engine.internal.order.replica;
+
+import io.concordat.batch.LogEntry;
+import io.concordat.change.internal.RestoreFloor;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.Trust.Use;
+import io.concordat.engine.internal.execution.apply.Applier;
+import io.concordat.engine.internal.order.intake.Batcher;
+import io.concordat.engine.internal.order.leading.Tenures;
+import io.concordat.protocol.Protocol;
+import java.util.List;
+
+/** Shows a replica to the {@link Tenures} of its group, and proposes the entries they need. Confined to the loop. */
+final class LeaderWork {
+    /** How long a tenure outlasts its epoch if the next one has no leader here. */
+    private static final long HANDOVER_NANOS = 5_000_000_000L;
+
+    private final ReplicaContext context;
+    private final Protocol protocol;
+    private final Applier applier;
+    private final Batcher batcher;
+    private final Readiness readiness;
+    private final Tenures tenures;
+    private final long first;
+    private final long floor;
+
+    LeaderWork(ReplicaContext context, Protocol protocol, Applier applier, Batcher batcher, Readiness readiness) {
+        this.context = context;
+        this.protocol = protocol;
+        this.applier = applier;
+        this.batcher = batcher;
+        this.readiness = readiness;
+        this.tenures = context.parts().tenures;
+        this.first = context.boundary().index() + 1;
+        this.floor = RestoreFloor.of(context.setup().settings());
+    }
+
+    /** Before the batches of clients, which could otherwise keep the protocol's window full. */
+    void afterInputs(long term) {
+        if (tenures.isEmpty()) {
+            return;
+        }
+        observe(term);
+        long index = tenures.needsEntry() ? batcher.proposeEmpty() : 0;
+        if (index != 0) {
+            tenures.proposed(index);
+        }
+    }
+
+    private void observe(long term) {
+        boolean serves = readiness.leader() == context.self();
+        boolean inDoubt = !context.parts().standing.allows(Use.ACT_ALONE);
+        Tenures.Standing now = new Tenures.Standing(term, protocol.leadsFrom(), serves, inDoubt, applier.applied());
+        tenures.observe(new Tenures.Epoch(first, floor, applier.copyFloor()), now);
+    }
+
+    /**
+     * The replica leaves its epoch.
+     *
+     * @param fetched the last entries of the epoch, which the protocol has not decided here
+     * @param keepsState false if it skips entries, and takes the state of others
+     */
+    void leave(long term, List<LogEntry> fetched, boolean keepsState) {
+        observe(term);
+        if (!keepsState || !fetched.stream().allMatch(protocol::hasProposed)) {
+            tenures.endAll();
+            return;
+        }
+        long handover = tenures.handOver();
+        if (tenures.hasWork()) {
+            context.parts().loop.schedule(HANDOVER_NANOS, () -> tenures.handoverTakesTooLong(handover));
+        }
+    }
+}

@@ -1,0 +1,672 @@
+package io.concordat.engine.internal.order.replica;
+
+import io.concordat.api.Condition;
+import io.concordat.batch.Bundle;
+import io.concordat.batch.LogEntry;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.Handover;
+import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.change.epoch.EpochMessage;
+import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.context.Conditions;
+import io.concordat.engine.internal.context.EndedState;
+import io.concordat.engine.internal.context.EnrolledKeys;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaLoop;
+import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.apply.Applier;
+import io.concordat.engine.internal.execution.apply.ApplyGate;
+import io.concordat.engine.internal.order.idle.Activity;
+import io.concordat.engine.internal.order.idle.IdleGroups;
+import io.concordat.engine.internal.order.idle.Quiescence;
+import io.concordat.engine.internal.order.idle.Ticker;
+import io.concordat.engine.internal.order.intake.Admission;
+import io.concordat.engine.internal.order.intake.Backpressure;
+import io.concordat.engine.internal.order.intake.Batcher;
+import io.concordat.engine.internal.order.intake.DurableProgress;
+import io.concordat.engine.internal.order.intake.PendingBundles;
+import io.concordat.engine.internal.order.intake.PendingReads;
+import io.concordat.engine.internal.order.peers.PeerTraffic;
+import io.concordat.engine.internal.state.snapshot.Fingerprint;
+import io.concordat.engine.internal.state.snapshot.StoreTransfer;
+import io.concordat.engine.internal.state.store.StoreSpace;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
+import io.concordat.protocol.Effect;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.Message;
+import io.concordat.protocol.Protocol;
+import io.concordat.protocol.Protocol.Effects;
+import io.concordat.protocol.Protocol.Role;
+import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.internal.ChargesPeers;
+import io.concordat.runtime.internal.Logs;
+import io.concordat.runtime.internal.ResizableCache;
+import io.concordat.transport.Transport;
+import io.concordat.transport.wire.ClientWire.StatusReply;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * One member of one group, for one epoch. It connects the parts of a replica, and steps the protocol on its loop
+ * with their events. {@link EffectRunner} carries out the effects. Methods are for any thread unless they are
+ * private or say otherwise.
+ */
+public final class Replica extends ReplicaLoop {
+    private static final Logger LOG = Logs.of(Replica.class);
+
+    public final ReplicaContext context;
+    public final Applier applier;
+    private final Listener listener;
+    private final Clock clock;
+    private final Protocol protocol;
+    private final Effects effects = new Effects();
+    private final AdminRequests admin;
+
+    private final StateLossMonitor stateLoss;
+    private final DurableProgress progress;
+    private final ApplyGate gate;
+    private final Backpressure backpressure;
+    private final ReplicaSnapshots snapshots;
+    private final StateRepair repair;
+    private final AbsentVoters absent;
+
+    private final PendingReads reads;
+    private final Batcher batcher;
+    private final PeerTraffic peers;
+    private final PeerTraffic.Gate traffic;
+    private final ClientRequests requests;
+    private final Admission clients;
+    private final StatusReporter reporter;
+    private final Readiness readiness;
+    private final LeaderWork leaderWork;
+    private final LeaderPlacement placement;
+    private final Quiescence quiescence;
+    private final Ticker ticker;
+    private final EffectRunner runner;
+    private final DateWatch dates;
+    private final StateExchange exchange;
+
+    private volatile Effect.RoleChanged role;
+    private volatile boolean upToDateFollower;
+
+    /** Up to this entry the epoch is known to go on. Its first entry never ends it. */
+    private long continuing;
+
+    private boolean ended;
+    private boolean replayed;
+    private boolean answered;
+    private boolean diskFull;
+
+    private long now;
+
+    /** Called on the loop, in the middle of an input. */
+    public interface Listener {
+        /** The entries that the log held at the start are executed. */
+        void replayed();
+
+        /** Further entries are executed. */
+        void executed();
+
+        /** See {@link ReplicaContext#settles}. */
+        void settled();
+
+        /** The last entry of the epoch is executed and synced. */
+        void ended(Handover handover, Configuration next);
+
+        /** See {@link Protocol#keepLogAfter}. */
+        long neededAfter();
+    }
+
+    /** Starts the protocol; {@link #start} starts the clock. */
+    public Replica(ReplicaContext context, ReplicaStart start, PeerTraffic peers, IdleGroups idle, Listener listener) {
+        super(context.parts().loop);
+        HostSetup setup = context.setup();
+        this.context = context;
+        this.listener = listener;
+        this.clock = context.clock();
+        this.protocol = ProtocolWiring.start(context, start);
+        this.dates = new DateWatch(context, protocol);
+        this.admin = new AdminRequests(this, protocol);
+        this.now = clock.monotonicNanos();
+        this.quiescence = new Quiescence(context, idle.heartbeats(), protocol, this::unoccupied, () -> post(() -> {}));
+        this.ticker = new Ticker(context, idle, protocol, quiescence, new FromTicker());
+        Protocol.Status status = protocol.status();
+        this.readiness = new Readiness(context.conditions(), context.boundary().index() + 1, status);
+        this.role = new Effect.RoleChanged(status.role(), status.term(), status.leader());
+        this.stateLoss = new StateLossMonitor(context, protocol);
+        this.backpressure =
+                new Backpressure(context.limits(), context.parts().pendingBudget(setup), context.parts().counters);
+        PendingBundles pending = new PendingBundles(context.frames(), context.limits(), backpressure);
+        this.reads = new PendingReads(context.frames(), backpressure, clock, newWakeUp(clock));
+        this.applier = new Applier(context, start, pending.routes(), new FromApplier());
+        this.continuing = Math.max(applier.applied(), context.boundary().index() + 1);
+        this.gate = new ApplyGate(context, applier);
+        this.progress = new DurableProgress(
+                context.opened().tail().index(),
+                applier.position(),
+                !setup.protocol().promises().logsPrecedeCommitment());
+        this.batcher = new Batcher(context, protocol, pending, progress, this);
+        ProofService proofs = new ProofService(context, applier);
+        EnrolledKeys keys = new EnrolledKeys(setup.genesis(), context.history().configuration());
+        this.peers = peers;
+        this.traffic = ProtocolWiring.gate(context, keys, protocol, this::received);
+        this.snapshots = new ReplicaSnapshots(
+                context, applier, progress, this, (to, message) -> post(() -> peers.send(traffic, to, message, 0)));
+        this.absent = new AbsentVoters(context, start, applier, snapshots);
+        this.repair = new StateRepair(context, this, gate, progress, snapshots);
+        OutvotedReplica outvoted = new OutvotedReplica(this, protocol, admin, repair);
+        CheckpointRoots roots = new CheckpointRoots(applier, this, protocol);
+        this.exchange = new StateExchange(
+                context,
+                this,
+                new StateExchange.Parts(applier.divergence, snapshots, repair, outvoted, admin, batcher, roots),
+                (to, message) -> peers.send(traffic, to, message, 0));
+        this.reporter = new StatusReporter(context, applier, snapshots, backpressure, readiness);
+        this.requests = new ClientRequests(
+                this,
+                context,
+                ticker,
+                new ClientRequests.Handlers(applier, batcher, pending.routes(), reads, reporter, proofs, admin));
+        this.clients = new Admission(context, keys, backpressure, requests);
+        this.runner = new EffectRunner(
+                context,
+                this,
+                new EffectRunner.Parts(
+                        progress, snapshots, roots, gate, applier, reads, batcher, admin, ticker, peers, traffic),
+                this::roleChanged);
+        this.placement = new LeaderPlacement(context, this, protocol, admin);
+        this.leaderWork = new LeaderWork(context, protocol, applier, batcher, readiness);
+        resizeCache();
+        refreshStatus();
+    }
+
+    /** Takes over the present {@link ReplicaContext#shares}. A sleeping replica gives its memory back too. */
+    public void followShares() {
+        post(() -> {
+            resizeCache();
+            placement.followShares();
+        });
+    }
+
+    private void resizeCache() {
+        if (protocol instanceof ResizableCache cache) {
+            cache.resizeCache(context.shares().cacheBytes());
+        }
+    }
+
+    private void received(int from, Message message, Runnable taken) {
+        postHere(
+                () -> {
+                    taken.run();
+                    if (context.sharesRules(from)) {
+                        step(new Event.Received(from, message));
+                        ticker.heard(now);
+                    }
+                },
+                taken);
+    }
+
+    /** Begins to take messages and to tick. */
+    public void start() {
+        if (applier.applied() >= context.opened().tail().index()) {
+            replayed = true;
+            listener.replayed();
+        }
+        if (context.history().epoch() > 0 && settled()) {
+            post(listener::settled);
+        }
+        peers.open(traffic);
+        applier.start();
+        ticker.start();
+        new HealthRounds(this, ticker, applier, admin, this::compareStates)
+                .start(new QuietSnapshot(context, applier, snapshots, admin));
+    }
+
+    private void compareStates() {
+        exchange.compare();
+        absent.round();
+    }
+
+    public Admission clients() {
+        return clients;
+    }
+
+    /** See {@link ReplicaContext#settles}. */
+    public boolean settled() {
+        return context.settles(applier.applied());
+    }
+
+    /** Whether promises of this node may be missing. On the loop. */
+    public boolean stateLost() {
+        return stateLoss.promisesMissing();
+    }
+
+    /** The last entry that was handed to the state machine. On the loop. */
+    public LogTail handed() {
+        return progress.handed();
+    }
+
+    /** See {@link ReplicaSnapshots#holdsEarlierEpochs}. On the loop. */
+    public boolean holdsEarlierEpochs() {
+        return snapshots.holdsEarlierEpochs();
+    }
+
+    /** See {@link ReplicaSnapshots#storeTransfer}. On the loop. */
+    public @Nullable StoreTransfer storeTransfer() {
+        return snapshots.storeTransfer();
+    }
+
+    public CatchUpServer.Served served() {
+        return new CatchUpServer.Served(context, applier.applied(), role.term(), readiness.leader(), this::offers);
+    }
+
+    @Override
+    public Effect.RoleChanged role() {
+        return role;
+    }
+
+    @Override
+    public long now() {
+        return now;
+    }
+
+    private Conditions conditions() {
+        return context.conditions();
+    }
+
+    /** The leader with which the group can commit, 0 for none. */
+    public int servingLeader() {
+        return readiness.leader();
+    }
+
+    /**
+     * Whether this voter follows a leader, is ready, and has executed all that it knows to be committed. It is only a
+     * hint for choosing who answers a read.
+     */
+    public boolean isUpToDateFollower() {
+        return upToDateFollower && !stopped && conditions().all().isEmpty();
+    }
+
+    /** Free space has fallen below the reserve, or there is room again. */
+    public void diskSpace(boolean full) {
+        post(() -> {
+            diskFull = full;
+            batcher.diskSpace(full);
+            step(new Event.DiskSpace(full));
+        });
+    }
+
+    /** The answer to a status request, without the state hash. */
+    public StatusReply metrics() {
+        return reporter.metrics();
+    }
+
+    /** See {@link StatusReporter#brief()}. */
+    public StatusReply briefStatus() {
+        return reporter.brief();
+    }
+
+    @Override
+    public void stepLater(Event event) {
+        if (event instanceof Event.SnapshotReady) {
+            post(() -> repair.whenLogMayMove(() -> step(event)));
+            return;
+        }
+        post(() -> {
+            step(event);
+            if (event instanceof Event.SnapshotInstalled) {
+                batcher.snapshotInstalled();
+            }
+        });
+    }
+
+    /** A peer has stored a later incarnation of this node than the disk holds: the disk was rolled back. */
+    public void rolledBackLater(String reason) {
+        post(() -> rolledBack(reason));
+    }
+
+    /** As {@link #rolledBackLater}, on the loop. */
+    public void rolledBack(String reason) {
+        stateLoss.suspected();
+        step(new Event.RollbackSuspected(reason));
+        stateLoss.settle();
+    }
+
+    public void connected(int node, Transport.PeerHello theirs) {
+        if (context.setup().genesis().contains(node)) {
+            stepLater(new Event.PeerConnected(node, theirs.incarnation(), theirs.bootCounter()));
+        }
+    }
+
+    public void disconnected(int node, boolean reset) {
+        if (context.setup().genesis().contains(node)) {
+            post(() -> {
+                absent.disconnected(node);
+                step(new Event.PeerUnreachable(node, reset));
+            });
+        }
+    }
+
+    /** See {@link StateExchange#received}. */
+    public void fromEngine(int sender, long epoch, Message message) {
+        if (message instanceof Fingerprint wanted && wanted.part() == Fingerprint.KEYED_WANTED) {
+            awaits(wanted.index());
+        }
+        exchange.received(sender, epoch, message);
+        if (message instanceof Fingerprint theirs
+                && theirs.part() == Fingerprint.KEYED_STATE
+                && context.parts().storeBytes() > 0) {
+            post(() -> absent.reported(sender, theirs.index()));
+        }
+    }
+
+    /** Tells {@code learner} the index for a linearizable read, if this member would answer such a read. */
+    public void nameReadIndex(int learner, long nonce) {
+        post(() -> {
+            if (context.votes() && (context.everyMember() || role.role().leads())) {
+                reads.addQuestion(
+                        learner, index -> peers.send(traffic, learner, new EpochMessage.ReadIndex(nonce, index), 0));
+            }
+        });
+    }
+
+    /**
+     * A stale read or a relay waits for {@code position}. An idle Raft leader announces a commit only with its next
+     * heartbeat, unless a member asks it for a read index. Any thread.
+     */
+    public void awaits(long position) {
+        if (position > applier.applied()
+                && !context.everyMember()
+                && !role.role().leads()) {
+            post(() -> reads.addQuestion(context.setup().self(), index -> {}));
+        }
+    }
+
+    /** See {@link StateExchange#snapshotFor}. */
+    public void snapshotFor(int member) {
+        exchange.snapshotFor(member);
+    }
+
+    /** Whether other members may get the snapshot at {@code index}. */
+    public boolean offers(long index) {
+        return context.parts().standing.shares(index) && applier.divergence.hasCompared(index);
+    }
+
+    /** See {@link ClientRequests#ownBundle}. */
+    public void submit(Bundle bundle) {
+        requests.ownBundle(bundle);
+    }
+
+    /**
+     * Ends this replica, because the certificate of a later epoch exists. On the loop.
+     *
+     * @param tail proved entries up to the end of the epoch, of which some may have been handed over already
+     * @param then see {@link Applier#leave}
+     */
+    public void leave(long epoch, List<LogEntry> tail, boolean keepsState, Consumer<@Nullable EndedState> then) {
+        stopped = true;
+        ticker.stop();
+        placement.cancelTimer();
+        peers.close();
+        if (protocol instanceof ChargesPeers charging) {
+            charging.releaseCharges();
+        }
+        snapshots.stop();
+        repair.abandon();
+        gate.release();
+        context.frames().leftFor(epoch);
+        requests.leave();
+        List<LogEntry> fetched =
+                tail.stream().filter(entry -> entry.index() > handed().index()).toList();
+        leaderWork.leave(role.term(), fetched, keepsState);
+        applier.apply(fetched);
+        applier.leave(keepsState, then);
+    }
+
+    /**
+     * As {@link #leave}, at whatever entry execution has reached. {@code then} gets that state on the applying loop, or
+     * null if the machine fails. A durable store stays at that state.
+     */
+    public void retire(long epoch, Consumer<@Nullable FrozenGroup> then) {
+        CompletableFuture<@Nullable FrozenGroup> last = new CompletableFuture<>();
+        gate.release();
+        applier.freezeAt(0, 0, last::complete);
+        leave(epoch, List.of(), false, none -> then.accept(last.getNow(null)));
+    }
+
+    /** Whether the state is large and owes a snapshot, so that a stop should save it to shorten the next start. */
+    public boolean owesLongReplay() {
+        return applier.debt.largeBytes() > 0 && applier.debt.remainsAfter(snapshots.snapshotIndex());
+    }
+
+    /** See {@link Applier#save}. */
+    public void saveState(Consumer<@Nullable String> then) {
+        applier.save(snapshots.snapshotIndex(), then);
+    }
+
+    /** Stops permanently and answers what is pending; {@code then} runs on the loop afterwards. */
+    public void stop(ErrorCode code, String reason, Runnable then) {
+        postAlways(() -> {
+            stopped = true;
+            ticker.stop();
+            placement.cancelTimer();
+            if (!answered) {
+                answered = true;
+                applier.stop();
+                requests.stop(new ClientFrames.Refusal(code, reason, 0, false));
+            }
+            then.run();
+        });
+    }
+
+    /** See {@link AdminRequests#transferLeadership}. */
+    public void transferLeadership(int node, Runnable then) {
+        postAlways(() -> admin.transferLeadership(node == 0 && !stopped ? placement.heir() : node, then));
+    }
+
+    private void refreshStatus() {
+        String stallBefore = conditions().all().get(Condition.STALLED);
+        readiness.update(protocol, applier.applied(), now);
+        String stall = conditions().all().get(Condition.STALLED);
+        if (stall != null && !stall.equals(stallBefore)) {
+            LOG.warn("group {}: {}", context.group().name(), stall);
+        }
+        if (context.parts().storeSpace.isLow()) {
+            conditions().raise(Condition.DISK_FULL, StoreSpace.LOW);
+        } else if (diskFull || batcher.lacksSpace()) {
+            conditions()
+                    .raise(
+                            Condition.DISK_FULL,
+                            diskFull ? "free space is below disk.reserve" : "too few members have free space");
+        } else {
+            conditions().clear(Condition.DISK_FULL);
+        }
+    }
+
+    private boolean isAskedFor() {
+        return backpressure.held() != 0
+                || batcher.hasPending()
+                || !admin.isEmpty()
+                || context.parts().tenures.hasWork();
+    }
+
+    private boolean unoccupied() {
+        return !isAskedFor()
+                && !absent.keepsTooMuch()
+                && applier.applied() >= progress.handed().index()
+                && conditions().all().isEmpty();
+    }
+
+    public Activity activity() {
+        return ticker.activity();
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        peers.stop();
+        ticker.stop();
+        LOG.error("group {}: the replica has failed and stops", context.group().name(), cause);
+        context.fail(cause.toString());
+        rethrowFatal(cause);
+    }
+
+    private static void rethrowFatal(Throwable cause) {
+        if (cause instanceof VirtualMachineError fatal) {
+            throw fatal;
+        }
+    }
+
+    @Override
+    public long step(Event event) {
+        now = Math.max(now, clock.monotonicNanos());
+        if (quiescence.beforeStep(now, event instanceof Event.Tick)) {
+            absent.keepLog(protocol, listener.neededAfter());
+            refreshStatus();
+        }
+        effects.clear();
+        dates.beforeStep();
+        protocol.step(now, event, effects);
+        long write = runner.run(effects.list());
+        dates.afterStep(effects.list());
+        stateLoss.stepped(continuing);
+        return write;
+    }
+
+    /** Within a step. */
+    private void roleChanged(Effect.RoleChanged change) {
+        Effect.RoleChanged before = role;
+        role = change;
+        refreshStatus();
+        context.parts().roleChanged();
+        if (change.role() == Role.RECOVERY && before.role() != Role.RECOVERY) {
+            stateLoss.noticed();
+        }
+        LeaderLog.changed(context, before, change);
+        batcher.roleChanged(before);
+        reads.leaderChanged();
+        if (before.role().leads() && !change.role().leads()) {
+            reads.refuseAll(new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", change.leader(), true));
+        }
+    }
+
+    /** Batches and read rounds grow with the load. */
+    @Override
+    public void afterInputs() {
+        placement.afterInputs();
+        leaderWork.afterInputs(role.term());
+        batcher.next(now);
+        // A PBFT voter confirms a read by itself, and a Raft leader paces its own rounds.
+        boolean asksLeader = context.votes() && !context.everyMember() && role.role() == Role.FOLLOWER;
+        boolean asksOthers = asksLeader || !context.votes();
+        Long round = reads.nextRound(asksOthers);
+        while (round != null) {
+            step(new Event.ReadRequested(round));
+            round = reads.nextRound(asksOthers);
+        }
+        upToDateFollower = asksLeader && applier.applied() >= protocol.catchUpIndex();
+        ticker.check();
+    }
+
+    private final class FromTicker implements Ticker.Owner {
+        @Override
+        public boolean isAskedFor() {
+            return Replica.this.isAskedFor();
+        }
+
+        @Override
+        public void tick(long due) {
+            post(() -> {
+                applier.pauses.since(due);
+                absent.keepLog(protocol, listener.neededAfter());
+                Set<Integer> inTransit = context.votersInTransit();
+                protocol.inTransit(inTransit);
+                step(new Event.Tick());
+                if (progress.overdueAtTick()) {
+                    context.writer().flush();
+                }
+                gate.releaseIfRoom();
+                batcher.tick(now, context.quorumNeeds(inTransit) || inTransit.contains(role().leader()));
+                readiness.ticked(due, now);
+                refreshStatus();
+                ticker.ticked(now);
+            });
+        }
+    }
+
+    /** On the applying loop. */
+    private final class FromApplier implements Applier.Listener {
+        @Override
+        public Effect.RoleChanged role() {
+            return role;
+        }
+
+        @Override
+        public void applied(long index, long deadline, List<LogEntry> entries) {
+            long newCommands = context.parts().counters.newCommands.sumThenReset();
+            postHere(() -> {
+                boolean settles = !context.settles(continuing) && context.settles(index);
+                continuing = ended ? continuing : Math.max(continuing, index);
+                // A change is in force only when the new voters have committed an entry, so an empty one is due.
+                long nextDeadline = context.settles(index) ? deadline : 0;
+                ticker.deadline(nextDeadline);
+                ChangeFeed changes = context.group().changes();
+                if (changes != null && changes.servesClients()) {
+                    protocol.announceCommit();
+                }
+                // First, or the protocol would take a bundle that must be ordered again for a copy of these.
+                step(new Event.Applied(index));
+                batcher.applied(index, nextDeadline, entries, newCommands);
+                listener.executed();
+                if (!replayed && index >= context.opened().tail().index()) {
+                    replayed = true;
+                    refreshStatus();
+                    listener.replayed();
+                }
+                if (settles) {
+                    listener.settled();
+                }
+            });
+        }
+
+        @Override
+        public void ended(Handover handover, Configuration next) {
+            postHere(() -> {
+                ended = true;
+                batcher.spreadCommit();
+                context.writer().flush();
+                if (progress.durable() >= handover.index()) {
+                    listener.ended(handover, next);
+                } else {
+                    progress.afterAll(() -> listener.ended(handover, next));
+                }
+            });
+        }
+
+        @Override
+        public void snapshotEnded(Event event) {
+            stepLater(event);
+            if (event instanceof Event.SnapshotReady ready) {
+                exchange.taken(ready.mark());
+            }
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            peers.stop();
+            LOG.error("group {}: the state machine has failed", context.group().name(), cause);
+            context.fail("the state machine has failed: " + cause
+                    + (Advice.isIn(cause.toString())
+                            ? ""
+                            : "; a restart executes the same commands again, so correct the cause first"));
+            rethrowFatal(cause);
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.concordat.engine.internal.order.replica;
+
+import io.concordat.engine.internal.change.epoch.EpochMessage;
+import io.concordat.engine.internal.context.RepairPauses;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaLoop;
+import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.execution.apply.DivergenceWatch;
+import io.concordat.engine.internal.order.intake.Batcher;
+import io.concordat.engine.internal.state.snapshot.Fingerprint;
+import io.concordat.engine.internal.state.snapshot.SnapshotMessage;
+import io.concordat.engine.internal.state.snapshot.SnapshotServer;
+import io.concordat.protocol.AdminRequest;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.Message;
+import io.concordat.protocol.SnapshotMark;
+
+/**
+ * What a replica exchanges with its peers outside the protocol: fingerprints of the state, and snapshots for transfers
+ * and repairs. Methods are for any thread unless they say otherwise.
+ */
+final class StateExchange {
+    /** For one empty batch to be executed, before a snapshot is taken for another member. */
+    private static final long NEXT_ENTRY_NANOS = 200_000_000;
+
+    private final ReplicaContext context;
+    private final ReplicaLoop replica;
+    private final DivergenceWatch divergence;
+    private final ReplicaSnapshots snapshots;
+    private final StateRepair repair;
+    private final OutvotedReplica outvoted;
+    private final AdminRequests admin;
+    private final Batcher batcher;
+    private final CheckpointRoots roots;
+    private final StateStanding standing;
+    private final RepairPauses pauses;
+    private final SnapshotServer.Sender peers;
+
+    /** The parts of the replica that compare, fetch and take snapshots. */
+    record Parts(
+            DivergenceWatch divergence,
+            ReplicaSnapshots snapshots,
+            StateRepair repair,
+            OutvotedReplica outvoted,
+            AdminRequests admin,
+            Batcher batcher,
+            CheckpointRoots roots) {}
+
+    /** {@code peers} is called on the loop. */
+    StateExchange(ReplicaContext context, ReplicaLoop replica, Parts parts, SnapshotServer.Sender peers) {
+        this.context = context;
+        this.replica = replica;
+        this.divergence = parts.divergence();
+        this.snapshots = parts.snapshots();
+        this.repair = parts.repair();
+        this.outvoted = parts.outvoted();
+        this.admin = parts.admin();
+        this.batcher = parts.batcher();
+        this.roots = parts.roots();
+        this.standing = context.parts().standing;
+        this.pauses = context.parts().repairPauses;
+        this.peers = peers;
+    }
+
+    /** Once a second, on the loop. */
+    void compare() {
+        outvoted.round();
+        divergence.round(peers::send, standing.needsRepair(), standing::compared);
+        if (outvoted.holdsOutvotedState()) {
+            divergence.concede(standing.quorum(), peers::send);
+        }
+        repair.applier.sampleHash();
+        repair.applier.replay.dropDoubtedState();
+        compared();
+    }
+
+    private void compared() {
+        repair.applier.replay.recordConfirmed();
+        roots.compared();
+    }
+
+    /** Members whose protocol does not compare states do so by snapshots: equal indexes must have equal states. */
+    void taken(SnapshotMark mark) {
+        if (!context.everyMember()) {
+            divergence.snapshotTaken(mark.index(), mark.id().root());
+            SnapshotMessage taken =
+                    new SnapshotMessage.Taken(mark.index(), mark.id().root());
+            replica.post(() -> {
+                // An outvoted member must not dispute the state of the others.
+                if (!standing.needsRepair()) {
+                    divergence.others().forEach(member -> peers.send(member, taken));
+                }
+            });
+        }
+    }
+
+    /** A message of the engine whose envelope names {@code epoch}. A transfer may have a source in a later one. */
+    void received(int sender, long epoch, Message message) {
+        boolean ours = epoch == context.groupContext().epoch() || !context.changes();
+        if (!context.sharesRules(sender)) {
+            return;
+        }
+        if (message instanceof SnapshotMessage piece && (ours || message instanceof SnapshotMessage.Piece)) {
+            replica.post(() -> {
+                if (piece instanceof Fingerprint wanted && wanted.part() == Fingerprint.KEYED_WANTED) {
+                    answerRelayOf(sender);
+                } else if (piece instanceof Fingerprint theirs) {
+                    divergence.received(sender, theirs);
+                    compared();
+                    outvoted.sources.received(sender, theirs);
+                } else if (piece instanceof SnapshotMessage.Taken taken) {
+                    long value = Fingerprint.valueOf(taken.manifest());
+                    divergence.received(sender, new Fingerprint(Fingerprint.STATE_HASH, taken.index(), value));
+                } else {
+                    snapshots.received(sender, piece);
+                    repair.received(sender, piece);
+                }
+                if (!(piece instanceof SnapshotMessage.Piece)) {
+                    outvoted.check();
+                }
+            });
+            return;
+        }
+        if (message instanceof EpochMessage.Offers offers && ours) {
+            replica.post(() -> outvoted.offered(sender, offers));
+        }
+        if (message instanceof EpochMessage && ours && !context.votes()) {
+            replica.stepLater(new Event.Received(sender, message));
+        }
+    }
+
+    /** An outvoted member must not dispute the state of the others. */
+    private void answerRelayOf(int member) {
+        if (!standing.needsRepair()) {
+            divergence.keyedFor(member).forEach(own -> peers.send(member, own));
+        }
+    }
+
+    /** Takes a snapshot for the repair of {@code member}. It must be newer than the snapshots of that member. */
+    void snapshotFor(int member) {
+        replica.post(() -> {
+            if (context.votes() && context.sharesRules(member) && pauses.grants(member, context.now())) {
+                batcher.spreadCommit();
+                replica.loop.schedule(
+                        context.everyMember() ? 0 : NEXT_ENTRY_NANOS,
+                        () -> replica.post(() -> admin.request(new AdminRequest.TakeSnapshot(), outcome -> {})));
+            }
+        });
+    }
+}

@@ -1,0 +1,229 @@
+package io.concordat.engine.internal.order.replica;
+
+import io.concordat.api.Condition;
+import io.concordat.bytes.Hash;
+import io.concordat.change.internal.Release;
+import io.concordat.change.internal.Rotation;
+import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.context.GroupCounters;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.Trust;
+import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.apply.Applier;
+import io.concordat.engine.internal.log.LogWriter;
+import io.concordat.engine.internal.order.intake.Backpressure;
+import io.concordat.protocol.Protocol;
+import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.CertificateFacts;
+import io.concordat.runtime.internal.ControlCharacters;
+import io.concordat.transport.Frame;
+import io.concordat.transport.Transport.ClientConnection;
+import io.concordat.transport.wire.ClientWire.StatusReply;
+import io.concordat.transport.wire.ClientWire.StatusRequest;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Answers status requests. The state is hashed off the loops, on a frozen view. */
+final class StatusReporter {
+    private static final int MAX_WAITING = 256;
+    private static final long MAX_WAIT_MILLIS = 60_000;
+
+    private final ReplicaContext context;
+    private final Applier applier;
+    private final ReplicaSnapshots snapshots;
+    private final Backpressure backpressure;
+    private final Readiness readiness;
+    private final long rotationMillis;
+    private final Budget waiting = new Budget(MAX_WAITING);
+
+    /** The requests that hold a part of {@link #waiting}. Under itself. */
+    private final Map<Consumer<@Nullable FrozenGroup>, Wait> waits = new LinkedHashMap<>();
+
+    private record Hashed(long index, Hash root) {}
+
+    private record Wait(ClientConnection from, long index) {}
+
+    /** {@code readiness} is thread-safe, so that many requests do not load the replica's loop. */
+    StatusReporter(
+            ReplicaContext context,
+            Applier applier,
+            ReplicaSnapshots snapshots,
+            Backpressure backpressure,
+            Readiness readiness) {
+        this.context = context;
+        this.applier = applier;
+        this.snapshots = snapshots;
+        this.backpressure = backpressure;
+        this.readiness = readiness;
+        long turn = Rotation.intervalNanos(
+                Rotation.forGroup(context.setup().settings(), context.group().name()));
+        this.rotationMillis = context.everyMember() && turn != Long.MAX_VALUE ? turn / 1_000_000 : 0;
+    }
+
+    /**
+     * Any thread. {@code answered} runs once. When too many requests wait for an index, a further one gets a state hash
+     * only if its index is reached already.
+     */
+    void requested(ClientConnection from, StatusRequest request, Runnable answered) {
+        if (request.getBrief()) {
+            answered.run();
+            send(from, brief(readiness.status()).setId(request.getId()));
+            return;
+        }
+        boolean withoutHash = request.getAtIndex() == Long.MAX_VALUE && request.getWaitMillis() == 0;
+        if (withoutHash || context.conditions().holds(Condition.MACHINE_BLOCKED)) {
+            // There will be no state hash, so the answer need not wait for the state machine.
+            answered.run();
+            send(from, request.getId(), readiness.status(), null);
+            return;
+        }
+        boolean mayWait = waiting.take(1);
+        long wait = mayWait ? Math.min(Integer.toUnsignedLong(request.getWaitMillis()), MAX_WAIT_MILLIS) : 0;
+        Consumer<@Nullable FrozenGroup> answer = new Consumer<>() {
+            @Override
+            public void accept(@Nullable FrozenGroup frozen) {
+                if (mayWait) {
+                    synchronized (waits) {
+                        waits.remove(this);
+                    }
+                    waiting.giveBack(1);
+                }
+                FrozenGroup shown = context.parts().standing.allows(Trust.Use.REPORT) ? frozen : null;
+                applier.hasher.hash(shown, state -> new Hashed(state.index(), state.root()), hashed -> {
+                    // Before the answer, which contains the bytes held for clients.
+                    answered.run();
+                    send(from, request.getId(), readiness.status(), hashed);
+                });
+            }
+        };
+        if (mayWait) {
+            synchronized (waits) {
+                waits.put(answer, new Wait(from, request.getAtIndex()));
+            }
+        }
+        applier.freezeAt(request.getAtIndex(), wait * 1_000_000, answer);
+    }
+
+    /** Any thread. The requests of this connection wait no longer, so that they leave room for others. */
+    void closed(ClientConnection connection) {
+        Map<Consumer<@Nullable FrozenGroup>, Wait> all;
+        synchronized (waits) {
+            all = new LinkedHashMap<>(waits);
+        }
+        all.forEach((answer, wait) -> {
+            if (wait.from().equals(connection)) {
+                applier.stopWaiting(wait.index(), answer);
+            }
+        });
+    }
+
+    private void send(ClientConnection to, long id, Protocol.Status current, @Nullable Hashed hashed) {
+        StatusReply.Builder reply = metrics(current).setId(id);
+        if (context.setup().facts() instanceof CertificateFacts facts) {
+            facts.certificates().ifPresent(reply::setCertificates);
+        }
+        if (hashed != null) {
+            reply.setStateHash(ClientFrames.wrap(hashed.root().bytes())).setStateIndex(hashed.index());
+        }
+        send(to, reply);
+    }
+
+    private void send(ClientConnection to, StatusReply.Builder reply) {
+        to.send(new Frame(Frame.Kind.STATUS_REPLY, context.groupId(), ClientFrames.bytes(reply.build()), List.of()));
+    }
+
+    /** Everything but the state hash. Any thread. */
+    StatusReply metrics() {
+        return metrics(readiness.status()).build();
+    }
+
+    /** The role, the indexes and the conditions. It reads no counter, so it is cheap enough to poll. Any thread. */
+    StatusReply brief() {
+        return brief(readiness.status()).build();
+    }
+
+    private StatusReply.Builder brief(Protocol.Status status) {
+        // The status of the protocol is as old as the last tick.
+        long applied = applier.applied();
+        return StatusReply.newBuilder()
+                .setRole(status.role().name().toLowerCase(Locale.ROOT))
+                .setTerm(status.term())
+                .setEpoch(status.epoch())
+                .setLeader(status.leader())
+                .setRecovery(status.recovery())
+                .setCommitIndex(Math.max(status.commitIndex(), applied))
+                .setCatchUpIndex(readiness.catchUpIndex())
+                .setLastIndex(status.lastIndex())
+                .setAppliedIndex(applied)
+                .putAllConditions(context.conditions().all())
+                .putAllWarnings(context.conditions().warnings());
+    }
+
+    private StatusReply.Builder metrics(Protocol.Status status) {
+        LogWriter writer = context.writer();
+        GroupCounters counters = context.parts().counters;
+        StatusReply.Builder reply = brief(status);
+        if (context.parts().snapshots.store.checkpoints().inUse()) {
+            reply.setStoreBytes(context.parts().storeBytes());
+        }
+        context.parts().storeSpace.spareBytes().ifPresent(reply::setStoreSpareBytes);
+        return reply.setNode(context.self())
+                .setSnapshotUnderWay(context.store().hasDrafts())
+                .setGroup(context.group().name())
+                .setProtocol(context.setup().protocol().name())
+                .setSnapshotIndex(snapshots.snapshotIndex())
+                .setFirstIndex(Math.min(
+                        snapshots.firstIndex(), context.parts().keptEpochs.firstIndex()))
+                .setCpuSeconds(context.setup().facts().cpuSeconds())
+                .setTls(context.setup().facts().tls())
+                .setSigned(context.setup().signing())
+                .setSync(context.setup().facts().sync())
+                .setSyncs(writer.syncs())
+                .setSyncMicrosP50(writer.syncMicrosP50())
+                .setSyncWaitMicros(writer.waitNanos() / 1_000)
+                .setSignatures(context.counters().signatures.sum())
+                .setVerifications(context.counters().verifications.sum())
+                .setLongestPauseMillis(applier.pauses.longestMillis())
+                .setBatches(counters.batches.sum())
+                .setCommands(counters.commands.sum())
+                .setBusy(counters.busy.sum())
+                .setExpired(counters.expired.sum())
+                .setPendingBytes(backpressure.held())
+                .setRequests(counters.requests.sum())
+                .setRequestNanos(counters.requestNanos.sum())
+                .setApplyNanos(counters.applyNanos.sum())
+                .setByzantineReports(context.counters().byzantineReports.sum())
+                .setLastViewChange(counters.lastViewChange)
+                .setRotationMillis(rotationMillis)
+                .setStateDamaged(applier.stateIsDamaged())
+                .setFailedCalls(counters.failures.failedCalls())
+                .setLastFailedCall(counters.failures.lastFailure())
+                .setTimersOverdueMillis(applier.gauges.timersOverdueMillis())
+                .setLeaderTaskFailures(counters.leaderTaskFailures.sum())
+                .setStoreViews(counters.views.use().open())
+                .setStoreViewAgeMillis(counters.views.use().oldestNanos() / 1_000_000)
+                .setDifferedAt(context.parts().standing.differsAt())
+                .putAllDifferedFrom(applier.divergence.firstDifferences())
+                .setStateBytes(applier.gauges.room.ofGroup().bytes())
+                .setStateLimitBytes(applier.gauges.room.ofGroup().limit().bytes())
+                .setStateUsedPercent(applier.gauges.room.usedPercent())
+                .setStateWarning(applier.gauges.room.warning())
+                .setReadyKnown(true)
+                .setRelease(Release.NUMBER)
+                .setChanges(context.changes())
+                .putAllMachine(withEscapedNames(applier.gauges.metrics()))
+                .putAllWire(context.setup().facts().wire());
+    }
+
+    /** A name may hold a client's text, and exporters of metrics let most control characters through. */
+    private static Map<String, Long> withEscapedNames(Map<String, Long> metrics) {
+        Map<String, Long> escaped = new TreeMap<>();
+        metrics.forEach((name, value) -> escaped.put(ControlCharacters.escape(name), value));
+        return escaped;
+    }
+}

@@ -1,5 +1,0 @@
-/** One group's messages to and from the other members: signing, verifying, and frames that arrive too early. */
-@NullMarked
-package io.concordat.engine.internal.peers;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Carries the state of a group into a new cluster, for restore and recover. Nothing here runs in a replica. */
-@NullMarked
-package io.concordat.engine.internal.restore;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Keyed state in a durable store, whatever its database: buffering, rollback, scans and the summary. */
-@NullMarked
-package io.concordat.engine.internal.store;
-
-import org.jspecify.annotations.NullMarked;
