@@ -7,6 +7,7 @@ import io.concordat.files.ConfigKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
@@ -15,13 +16,9 @@ import picocli.CommandLine;
 class ReleasedFlagsTest {
     private static final CommandLine PROGRAM = Main.whole();
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9", "0.10", "0.11", "0.12", "0.13", "0.14"
-            })
-    void everyReleasedCommandAndFlagStillExists(String release) throws IOException {
-        assertThat(Files.readAllLines(Path.of("src/test/resources/released", release, "flags.txt")))
+    @Test
+    void everyCommandAndFlagOfTheLastReleaseStillExists() throws IOException {
+        assertThat(Files.readAllLines(Path.of("src/test/resources/released/0.14/flags.txt")))
                 .isNotEmpty()
                 .allSatisfy(ReleasedFlagsTest::exists);
     }

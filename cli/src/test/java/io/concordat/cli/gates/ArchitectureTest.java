@@ -27,7 +27,6 @@ import io.concordat.runtime.internal.Logs;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -149,14 +148,14 @@ class ArchitectureTest {
         assertThat(circles).isEmpty();
     }
 
-    /** A name should lead to one file. Released names must stay, and generated ones are not ours to choose. */
+    /** A name should lead to one file. Exported names must stay, and generated ones are not ours to choose. */
     @Test
     void noTwoInternalClassesShareAName() throws IOException {
-        Set<String> released = new TreeSet<>(Files.readAllLines(Path.of("src/test/resources/released/api.txt")));
-        assertThat(released).contains("io.concordat.Concordat");
+        Set<String> exported = Exports.types();
+        assertThat(exported).contains("io.concordat.Concordat");
         Map<String, List<String>> byName = ours.stream()
                 .filter(type -> type.isTopLevelClass() && !type.getSimpleName().endsWith("-info"))
-                .filter(type -> !released.contains(type.getName())
+                .filter(type -> !exported.contains(type.getName())
                         && !type.getPackageName().endsWith(".wire"))
                 .collect(Collectors.groupingBy(
                         JavaClass::getSimpleName, Collectors.mapping(JavaClass::getName, Collectors.toList())));
