@@ -16,7 +16,6 @@ module io.concordat.core {
     exports io.concordat.crypto;
     exports io.concordat.error;
     exports io.concordat.protocol;
-    exports io.concordat.replica;
     exports io.concordat.runtime;
     exports io.concordat.transport;
     exports io.concordat.approval.internal to

@@ -10,7 +10,6 @@ module io.concordat.remote {
     requires org.tomlj;
 
     exports io.concordat.remote;
-    exports io.concordat.node.config;
     exports io.concordat.files to
             io.concordat.node,
             io.concordat.spring;

@@ -8,7 +8,6 @@ module io.concordat.services {
     exports io.concordat.services.counter;
     exports io.concordat.services.limiter;
     exports io.concordat.services.lock;
-    exports io.concordat.services.lock.client;
     exports io.concordat.services.counter.state to
             io.concordat.simulation;
     exports io.concordat.services.internal to

@@ -8,6 +8,4 @@ module io.concordat.simulation {
     requires com.google.protobuf;
 
     exports io.concordat.simulation;
-    exports io.concordat.simulation.time;
-    exports io.concordat.simulation.workload;
 }

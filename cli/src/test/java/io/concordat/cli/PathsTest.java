@@ -47,8 +47,7 @@ class PathsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"backup PATH", "counter add x --receipt PATH", "evidence export PATH", "config export PATH"})
+    @ValueSource(strings = {"backup PATH", "counter add x --receipt PATH", "evidence export PATH"})
     void anOutputMustBeAPlaceForAFile(String command) {
         Ran.json(
                         "init",

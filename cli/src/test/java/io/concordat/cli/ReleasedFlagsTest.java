@@ -16,9 +16,12 @@ import picocli.CommandLine;
 class ReleasedFlagsTest {
     private static final CommandLine PROGRAM = Main.whole();
 
+    /** The changelog names the two that were withdrawn. */
     @Test
     void everyCommandAndFlagOfTheLastReleaseStillExists() throws IOException {
         assertThat(Files.readAllLines(Path.of("src/test/resources/released/0.14/flags.txt")))
+                .filteredOn(line -> !line.startsWith("config export "))
+                .map(line -> line.replace(" --liars", ""))
                 .isNotEmpty()
                 .allSatisfy(ReleasedFlagsTest::exists);
     }

@@ -3,8 +3,7 @@ package io.concordat.error;
 import org.jspecify.annotations.Nullable;
 
 /** A node cannot start: its directory belongs to another node, is damaged or in use, or settings are invalid. */
-@SuppressWarnings("deprecation")
-public final class StartRefused extends io.concordat.replica.StartRefused {
+public final class StartRefused extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
@@ -18,7 +17,6 @@ public final class StartRefused extends io.concordat.replica.StartRefused {
         this.code = code;
     }
 
-    @Override
     public ErrorCode code() {
         return code;
     }

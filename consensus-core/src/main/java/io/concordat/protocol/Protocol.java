@@ -100,26 +100,6 @@ public interface Protocol {
     default void keepLogAfter(long index) {}
 
     /**
-     * Never called.
-     *
-     * @deprecated a leader does not wait for members outside its quorum
-     */
-    @Deprecated
-    default List<MemberProgress> progressOfVoters() {
-        return List.of();
-    }
-
-    /**
-     * Never called.
-     *
-     * @deprecated a leader does not pause for members that lag
-     */
-    @Deprecated
-    default long longestPauseNanos() {
-        return 500_000_000;
-    }
-
-    /**
      * How long the next {@link Event.Tick} may be delayed, because no timer of this replica needs more precision; 0 for
      * the usual 10 ms. Asked again after each event, so that many idle groups cost little.
      */
@@ -144,14 +124,6 @@ public interface Protocol {
      * among them.
      */
     default void inTransit(Set<Integer> voters) {}
-
-    /**
-     * Does nothing.
-     *
-     * @deprecated the engine no longer calls it. A protocol notices a busy node by its late ticks
-     */
-    @Deprecated
-    default void busyGroups(int groups) {}
 
     /**
      * Numbers that describe the state of a replica whose ticks would only send and await heartbeats; else empty. They

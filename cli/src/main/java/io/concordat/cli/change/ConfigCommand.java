@@ -9,15 +9,11 @@ import io.concordat.change.internal.PbftDefences;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
-import io.concordat.cli.internal.PathArguments;
-import io.concordat.client.ClusterChanges;
 import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.NodeFile;
-import io.concordat.files.OutputFile;
-import io.concordat.files.PathTarget;
 import io.concordat.node.Json;
 import io.concordat.node.NodeProcesses;
 import io.concordat.remote.ClusterConnection;
@@ -198,35 +194,5 @@ public final class ConfigCommand {
                     key + " = " + value + " in epoch " + now.epoch());
         }
         return now;
-    }
-
-    @Command(
-            name = "export",
-            description = "Write the voters, keys and settings in force as a cluster.toml for clients of release"
-                    + " 0.2, which do not follow changes. Nodes and newer clients keep the original file.")
-    void export(
-            @Parameters(
-                            paramLabel = "FILE",
-                            converter = PathArguments.Destination.class,
-                            description = "A new file; - for stdout.")
-                    Path file,
-            @Mixin ClientOptions target,
-            @Mixin Output output)
-            throws IOException {
-        if (PathTarget.of(file).kind() == PathTarget.Kind.FILE) {
-            throw CommandFailed.usage(file + " exists; nothing was written", "a new file");
-        }
-        try (OutputFile out = output.open(file);
-                ClusterConnection connection = target.ofFirstGroup().connect()) {
-            Configuration now = ClientOptions.awaitRead(
-                    ClusterChanges.through(connection.client()).configuration(target.timeout()), target.timeout());
-            ClusterFile present = now.epoch() == 0
-                    ? connection.cluster()
-                    : connection.cluster().at(now);
-            out.finish(present.write());
-            output.result(
-                    Json.object("file", file.toString(), "epoch", now.epoch()),
-                    "wrote epoch " + now.epoch() + " to " + file);
-        }
     }
 }

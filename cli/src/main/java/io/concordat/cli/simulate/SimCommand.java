@@ -196,12 +196,6 @@ public final class SimCommand extends ResultCommand {
                     + " some seeds should fail).")
     private @Nullable Integer byzantineNodes;
 
-    /** The name of earlier versions. */
-    @Option(names = "--liars", hidden = true)
-    private void byzantineNodes(int number) {
-        byzantineNodes = number;
-    }
-
     @Option(
             names = "--real-signatures",
             description = "Sign with Ed25519, instead of the cheap keyed hashes that the simulator normally uses.")

@@ -79,12 +79,6 @@ public final class Checker {
         return new Judgement(undecided ? Validity.UNKNOWN : Validity.VALID, decisive, List.copyOf(names));
     }
 
-    /** @deprecated pass a {@link SearchBudget} */
-    @Deprecated
-    public <S> io.concordat.jepsen.check.Judgement judge(Model<S> model, History history, Budget budget) {
-        return io.concordat.jepsen.check.Judgement.of(judge(model, history, budget.current));
-    }
-
     private <S> @Nullable Verdict decideQuickly(Problem<S> problem, SearchBudget budget) {
         for (Decider decider : deciders) {
             Optional<Verdict> verdict = decider.decide(problem, budget);

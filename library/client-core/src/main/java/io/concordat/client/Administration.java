@@ -84,17 +84,6 @@ public final class Administration {
         return Futures.map(ask(node, SNAPSHOT, node, timeout), Answer.AdminAnswer::index);
     }
 
-    /**
-     * Makes the leader write a snapshot.
-     *
-     * @deprecated pass node 0 to {@link #saveSnapshot(int, Duration)}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // its annotation would be a dependency of users
-    public CompletableFuture<Long> saveSnapshot(Duration timeout) {
-        return saveSnapshot(0, timeout);
-    }
-
     /** As {@link #saveSnapshot(int, Duration)}, but not before {@code node} has executed the batch {@code index}. */
     public CompletableFuture<Long> saveSnapshot(int node, long index, Duration timeout) {
         long by = context.deadline(timeout);

@@ -32,7 +32,6 @@ import java.util.stream.Stream;
  * @param id 16 random bytes, made by init
  * @param settings agreed keys that differ from their defaults
  */
-@SuppressWarnings("deprecation")
 public record ClusterFile(
         Bytes id,
         String protocol,
@@ -40,20 +39,17 @@ public record ClusterFile(
         List<Bytes> clients,
         List<Bytes> admins,
         List<GroupEntry> groups,
-        Settings settings)
-        implements io.concordat.node.config.ClusterFile {
+        Settings settings) {
     public static final String NAME = "cluster.toml";
     private static final int LONGEST_SHOWN = 24;
     private static final List<String> PLAIN =
             List.of("id", "protocol", "member", "clients", "admins", "group", "name", "settings");
 
     /** One node: its addresses, and the key that signs its messages. */
-    public record NodeEntry(int node, String host, int peerPort, int clientPort, Bytes publicKey)
-            implements io.concordat.node.config.ClusterFile.NodeEntry {}
+    public record NodeEntry(int node, String host, int peerPort, int clientPort, Bytes publicKey) {}
 
     /** One replicated state machine, made of services. */
-    public record GroupEntry(int id, String name, List<String> services)
-            implements io.concordat.node.config.ClusterFile.GroupEntry {}
+    public record GroupEntry(int id, String name, List<String> services) {}
 
     public ClusterFile {
         nodes = nodes.stream().sorted(Comparator.comparingInt(NodeEntry::node)).toList();
@@ -235,22 +231,18 @@ public record ClusterFile(
         return values.stream().map(TomlFile::quoted).collect(Collectors.joining(", ", "[", "]"));
     }
 
-    @Override
     public boolean tls() {
         return settings.flag("tls", true);
     }
 
-    @Override
     public boolean signatures() {
         return settings.flag("signatures", true);
     }
 
-    @Override
     public Limits limits() {
         return ConfigKeys.limits(settings);
     }
 
-    @Override
     public NodeEntry node(int number) {
         return nodes.stream()
                 .filter(n -> n.node() == number)
@@ -260,7 +252,6 @@ public record ClusterFile(
                         "one of " + nodes.stream().map(NodeEntry::node).toList()));
     }
 
-    @Override
     public GroupEntry group(String name) {
         return groups.stream()
                 .filter(g -> g.name().equals(name))

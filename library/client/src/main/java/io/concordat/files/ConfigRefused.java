@@ -6,8 +6,7 @@ import io.concordat.memory.internal.PlanRefused;
 import java.util.function.Supplier;
 
 /** A file, key or value that cannot be used; the message is for the person who wrote it. */
-@SuppressWarnings("deprecation")
-public final class ConfigRefused extends io.concordat.node.config.ConfigRefused {
+public final class ConfigRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
@@ -34,7 +33,6 @@ public final class ConfigRefused extends io.concordat.node.config.ConfigRefused 
         }
     }
 
-    @Override
     public ErrorCode code() {
         return code;
     }
@@ -45,7 +43,6 @@ public final class ConfigRefused extends io.concordat.node.config.ConfigRefused 
     }
 
     /** What would have been right; may be empty. */
-    @Override
     public String expected() {
         return expected;
     }

@@ -237,16 +237,6 @@ public final class ConcordatClient implements AutoCloseable {
     }
 
     /**
-     * Snapshots, leadership and sessions, for a client that has connected with {@code admin.toml}.
-     *
-     * @deprecated use {@link ConcordatAdmin}
-     */
-    @Deprecated
-    public ClusterAdmin admin() {
-        return new ClusterAdmin(this, timeout);
-    }
-
-    /**
      * Leaves elections, gives back locks and unused tokens, and ends sessions and threads. Waits three seconds at most
      * for the cluster, also in an interrupted thread. Callbacks may call it.
      */

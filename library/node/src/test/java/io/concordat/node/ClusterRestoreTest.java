@@ -216,7 +216,7 @@ class ClusterRestoreTest {
             assertThat(fenceOfANewGroup(second, admin)).isGreaterThan(fence);
             assertThat(second.file().settings().values()).doesNotContainKey("restore.floor");
             assertThat(second.file().at(admin.configuration()).write())
-                    .as("what config export writes")
+                    .as("the file of the present epoch")
                     .doesNotContain("restore.floor");
         }
     }

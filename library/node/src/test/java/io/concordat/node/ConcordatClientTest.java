@@ -45,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Status, administration, receipts, limits and closing, over real connections. */
 @Timeout(120)
-@SuppressWarnings("deprecation") // programs of 0.3 use admin()
 @Tag("slow")
 class ConcordatClientTest {
     private static final Duration LONG = ofSeconds(30);
@@ -80,6 +79,12 @@ class ConcordatClientTest {
                 Files.readString(home.resolve(identity)), Files.readString(home.resolve("cluster.toml")), LONG);
         clients.add(client);
         return client;
+    }
+
+    private int endSessions(Bytes sessionOrKey) {
+        try (ConcordatAdmin admin = ConcordatAdmin.connect(home.resolve("admin.toml"))) {
+            return admin.endSessions("main", sessionOrKey);
+        }
     }
 
     private static String count(Group group) {
@@ -119,9 +124,7 @@ class ConcordatClientTest {
         assertThat(Thread.interrupted()).isTrue();
         assertThat(thread.isAlive()).isFalse();
         Bytes key = ClientFile.read(home.resolve("client.toml")).key().publicKey();
-        assertThat(connect("admin.toml").admin().endSessions("main", key).join())
-                .as("sessions left")
-                .isZero();
+        assertThat(endSessions(key)).as("sessions left").isZero();
         assertThat(LockClient.of(services, LASTING).tryAcquire("x")).isPresent();
         assertThat(LimiterClient.of(services).take("a", 0).join().remaining()).isEqualTo(6_399);
     }
@@ -169,9 +172,9 @@ class ConcordatClientTest {
         count(admin.group("g"));
         admin.counters().add("n", 1).join().orThrow();
         assertThatThrownBy(() -> admin.receipts("g")).hasMessageContaining("--protocol pbft");
-        assertThatThrownBy(connect("client.toml").admin().saveSnapshots()::join).hasMessageContaining("WRONG_IDENTITY");
-        assertThat(admin.admin().transferLeadership("g", 1).join().leader()).isEqualTo(1);
-        assertThat(admin.admin().saveSnapshots().join()).hasSize(2);
+        try (ConcordatAdmin ordinary = ConcordatAdmin.connect(home.resolve("client.toml"))) {
+            assertThatThrownBy(ordinary::saveSnapshots).hasMessageContaining("WRONG_IDENTITY");
+        }
         ConcordatAdmin operator = ConcordatAdmin.connect(home.resolve("admin.toml"));
         try (operator) {
             assertThat(operator.transferLeadership("g", 1).leader()).isEqualTo(1);
@@ -206,8 +209,7 @@ class ConcordatClientTest {
         LockClient locks = client.locks(LASTING);
         CompletableFuture<Void> lost = new CompletableFuture<>();
         locks.acquire("x").onLost(() -> lost.complete(null));
-        assertThat(client.admin().endSessions("main", locks.sessionId().join()).join())
-                .isEqualTo(1);
+        assertThat(endSessions(locks.sessionId().join())).isEqualTo(1);
         assertThat(lost).succeedsWithin(LONG);
         assertThat(locks.tryAcquire("x")).isPresent();
 

@@ -40,7 +40,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -80,18 +79,6 @@ public final class Simulation {
      * the random source alone.
      */
     public Simulation machine(Supplier<StateMachine> machine, Workload.Source command, Workload.Source query) {
-        return workload(Workload.of(machine, command, query));
-    }
-
-    /**
-     * The same for lambdas. Their argument is a {@link io.concordat.runtime.HostRuntime.RandomSource} that also has the
-     * types of the first release.
-     */
-    @SuppressWarnings({"deprecation", "overloads"}) // the compiler prefers the subtype, so no call is ambiguous
-    public Simulation machine(
-            Supplier<StateMachine> machine,
-            io.concordat.simulation.workload.Workload.Source command,
-            io.concordat.simulation.workload.Workload.Source query) {
         return workload(Workload.of(machine, command, query));
     }
 
@@ -322,24 +309,6 @@ public final class Simulation {
     /** Reports every event. Only a traced simulation lets its nodes and clients write to the log. */
     public Simulation trace(Trace other) {
         return changed(p -> p.trace = other);
-    }
-
-    /** @deprecated use {@link #workload} */
-    @Deprecated
-    public Simulation withWorkload(io.concordat.simulation.workload.Workload other) {
-        return workload(new Workload(other.machine(), other.command(), other.query(), other.model()::get));
-    }
-
-    /** @deprecated use {@link #trace} */
-    @Deprecated
-    public Simulation withTrace(Trace other) {
-        return trace(other);
-    }
-
-    /** @deprecated call the methods of this class directly */
-    @Deprecated
-    public Simulation with(UnaryOperator<Simulation> change) {
-        return change.apply(this);
     }
 
     /**

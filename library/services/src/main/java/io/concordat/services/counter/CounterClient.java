@@ -164,24 +164,21 @@ public final class CounterClient {
     }
 
     /** The outcome of a counter command or read. */
-    @SuppressWarnings("deprecation")
-    public sealed interface CounterResult extends io.concordat.services.counter.CounterResult {
+    public sealed interface CounterResult {
         /** The counter's value after the operation. */
-        record Value(long value) implements CounterResult, io.concordat.services.counter.CounterResult.Value {}
+        record Value(long value) implements CounterResult {}
 
         /**
          * Nothing was changed.
          *
          * @param found the current value, if the counter service refused the command; else null
          */
-        record Refused(String code, String message, @Nullable Long found)
-                implements CounterResult, io.concordat.services.counter.CounterResult.Refused {}
+        record Refused(String code, String message, @Nullable Long found) implements CounterResult {}
 
         /** It may have been executed, or may still be. */
-        record Unknown(String message) implements CounterResult, io.concordat.services.counter.CounterResult.Unknown {}
+        record Unknown(String message) implements CounterResult {}
 
         /** The value. Throws {@link OutcomeException} if the outcome is refused or unknown. */
-        @Override
         default long orThrow() {
             if (this instanceof Value value) {
                 return value.value();

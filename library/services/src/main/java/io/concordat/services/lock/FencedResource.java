@@ -29,8 +29,7 @@ public final class FencedResource<T> {
     }
 
     /** The resource was used with a later fence, so the lock of the caller is lost. */
-    @SuppressWarnings("deprecation")
-    public static final class StaleFenceException extends io.concordat.services.lock.client.StaleFenceException {
+    public static final class StaleFenceException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         private final long fence;
@@ -42,12 +41,10 @@ public final class FencedResource<T> {
             this.newest = newest;
         }
 
-        @Override
         public long fence() {
             return fence;
         }
 
-        @Override
         public long newest() {
             return newest;
         }

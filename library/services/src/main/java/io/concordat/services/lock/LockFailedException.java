@@ -8,8 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A lock that was not acquired, or is no longer held. */
-@SuppressWarnings("deprecation")
-public final class LockFailedException extends io.concordat.services.lock.client.LockFailedException {
+public final class LockFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
@@ -35,13 +34,11 @@ public final class LockFailedException extends io.concordat.services.lock.client
      * LOCK_BUSY after the timeout, DEADLOCK, LOCK_MISMATCH, LOCK_LOST, NO_QUORUM (not executed), TIMEOUT (perhaps
      * executed; it is undone as soon as the cluster can be reached), or another refusal.
      */
-    @Override
     public ErrorCode code() {
         return code;
     }
 
     /** With DEADLOCK: each owner waits for the next one. Otherwise empty. */
-    @Override
     public List<LockReply.Step> cycle() {
         return cycle;
     }

@@ -1,13 +1,13 @@
 package io.concordat.simulation.internal.clients;
 
 import io.concordat.engine.ReplicaHost;
-import io.concordat.runtime.RandomSource;
+import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.invariants.LeaderTaskInvariants;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
-import io.concordat.simulation.time.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

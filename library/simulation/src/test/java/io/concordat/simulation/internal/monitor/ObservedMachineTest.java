@@ -44,11 +44,9 @@ class ObservedMachineTest {
         assertForwards(Command.class, command);
     }
 
-    /** The engine does not call deprecated methods: the defaults of their successors do, within the user's machine. */
     private void assertForwards(Class<?> type, Object wrapper) throws ReflectiveOperationException {
         for (Method method : type.getMethods()) {
-            if (!method.isAnnotationPresent(Deprecated.class)
-                    && !method.getName().equals("bytes")) {
+            if (!method.getName().equals("bytes")) {
                 calls.remove(method.getName());
                 method.invoke(
                         wrapper,

@@ -43,17 +43,14 @@ class ForwardingProtocolTest {
             }
         };
         for (Method method : Protocol.class.getMethods()) {
-            if (!method.isAnnotationPresent(Deprecated.class)) {
-                received.clear();
-                Object[] arguments = Arrays.stream(method.getParameterTypes())
-                        .map(SAMPLES::get)
-                        .toArray();
+            received.clear();
+            Object[] arguments =
+                    Arrays.stream(method.getParameterTypes()).map(SAMPLES::get).toArray();
 
-                Object result = method.invoke(forwarding, arguments);
+            Object result = method.invoke(forwarding, arguments);
 
-                assertThat(received).containsExactly(method, Arrays.asList(arguments));
-                assertThat(result).as(method.getName()).isEqualTo(SAMPLES.get(method.getReturnType()));
-            }
+            assertThat(received).containsExactly(method, Arrays.asList(arguments));
+            assertThat(result).as(method.getName()).isEqualTo(SAMPLES.get(method.getReturnType()));
         }
     }
 
