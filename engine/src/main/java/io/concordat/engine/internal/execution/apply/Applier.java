@@ -34,7 +34,7 @@ import io.concordat.engine.internal.execution.usage.CallTimer;
 import io.concordat.engine.internal.log.HistoryKeeper;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.disk.StorageException;
-import io.concordat.engine.internal.order.intake.PendingBundles.Arrival;
+import io.concordat.engine.internal.order.intake.Arrival;
 import io.concordat.engine.internal.order.intake.PendingReads;
 import io.concordat.engine.internal.order.intake.Routes;
 import io.concordat.engine.internal.state.snapshot.LoadedSnapshot;

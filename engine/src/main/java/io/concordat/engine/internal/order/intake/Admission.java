@@ -17,7 +17,6 @@ import io.concordat.engine.internal.context.SenderGuard;
 import io.concordat.engine.internal.context.VerificationLane;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.order.intake.Backpressure.ClientShare;
-import io.concordat.engine.internal.order.intake.PendingBundles.Arrival;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;

@@ -11,9 +11,8 @@ import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.order.clocks.GroupClock;
-import io.concordat.engine.internal.order.intake.PendingBundles.Arrival;
-import io.concordat.engine.internal.order.intake.PendingBundles.Entry;
-import io.concordat.engine.internal.order.intake.PendingBundles.Need;
+import io.concordat.engine.internal.order.intake.WaitingClients.Entry;
+import io.concordat.engine.internal.order.intake.WaitingClients.Need;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
@@ -46,7 +45,7 @@ public final class Batcher {
 
     private final ReplicaContext context;
     private final Protocol protocol;
-    private final PendingBundles pending;
+    private final WaitingClients pending;
     private final DurableProgress progress;
     private final ReplicaLoop replica;
     private final int batchBytes;
@@ -67,7 +66,7 @@ public final class Batcher {
     public Batcher(
             ReplicaContext context,
             Protocol protocol,
-            PendingBundles pending,
+            WaitingClients pending,
             DurableProgress progress,
             ReplicaLoop replica) {
         this.context = context;
@@ -121,7 +120,7 @@ public final class Batcher {
         return !pending.isEmpty();
     }
 
-    /** See {@link PendingBundles#route}. */
+    /** See {@link WaitingClients#route}. */
     public boolean route(Arrival arrival) {
         return pending.route(arrival);
     }

@@ -2,7 +2,7 @@ package io.concordat.engine.internal.order.intake;
 
 import io.concordat.batch.Bundle;
 import io.concordat.engine.internal.context.ClientFrames;
-import io.concordat.engine.internal.order.intake.PendingBundles.Entry;
+import io.concordat.engine.internal.order.intake.WaitingClients.Entry;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import java.util.List;

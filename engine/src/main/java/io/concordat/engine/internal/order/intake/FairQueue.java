@@ -2,8 +2,8 @@ package io.concordat.engine.internal.order.intake;
 
 import io.concordat.batch.Bundle;
 import io.concordat.batch.internal.Work;
-import io.concordat.engine.internal.order.intake.PendingBundles.Entry;
-import io.concordat.engine.internal.order.intake.PendingBundles.Need;
+import io.concordat.engine.internal.order.intake.WaitingClients.Entry;
+import io.concordat.engine.internal.order.intake.WaitingClients.Need;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -3,9 +3,8 @@ package io.concordat.engine.internal.order.intake;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.engine.internal.order.intake.PendingBundles.Arrival;
-import io.concordat.engine.internal.order.intake.PendingBundles.Entry;
-import io.concordat.engine.internal.order.intake.PendingBundles.Need;
+import io.concordat.engine.internal.order.intake.WaitingClients.Entry;
+import io.concordat.engine.internal.order.intake.WaitingClients.Need;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * proposed, and a faulty member's backlog holds up no other copy. Confined to the loop.
  */
 final class Forwards {
-    private final PendingBundles pending;
+    private final WaitingClients pending;
     /** The forwards that still need a slot, by the digest of their bundle. */
     private final Map<Hash, List<Entry>> copies = new LinkedHashMap<>();
 
-    Forwards(PendingBundles pending) {
+    Forwards(WaitingClients pending) {
         this.pending = pending;
     }
 

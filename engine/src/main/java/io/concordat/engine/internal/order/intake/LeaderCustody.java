@@ -3,7 +3,7 @@ package io.concordat.engine.internal.order.intake;
 import io.concordat.batch.Bundle;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ReplicaLoop;
-import io.concordat.engine.internal.order.intake.PendingBundles.Entry;
+import io.concordat.engine.internal.order.intake.WaitingClients.Entry;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import java.util.List;
@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 /** Only the leader holds bundles, as under Raft. It refuses what it cannot propose, and the client tries elsewhere. */
 final class LeaderCustody implements Custody {
     private final ReplicaLoop replica;
-    private final PendingBundles pending;
+    private final WaitingClients pending;
     private final FairQueue queue;
     private final DeadlineWatch deadlines;
 
-    LeaderCustody(ReplicaLoop replica, PendingBundles pending, FairQueue queue, DeadlineWatch deadlines) {
+    LeaderCustody(ReplicaLoop replica, WaitingClients pending, FairQueue queue, DeadlineWatch deadlines) {
         this.replica = replica;
         this.pending = pending;
         this.queue = queue;

@@ -5,8 +5,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.execution.BundleResult;
-import io.concordat.engine.internal.order.intake.PendingBundles.Arrival;
-import io.concordat.engine.internal.order.intake.PendingBundles.SessionKey;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.concordat.engine.internal.order.intake;
 
 import io.concordat.batch.Bundle;
 import io.concordat.batch.internal.StaleBundles;
-import io.concordat.engine.internal.order.intake.PendingBundles.Entry;
+import io.concordat.engine.internal.order.intake.WaitingClients.Entry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -3,7 +3,7 @@ package io.concordat.engine.internal.order.intake;
 import io.concordat.batch.Bundle;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ReplicaLoop;
-import io.concordat.engine.internal.order.intake.PendingBundles.Entry;
+import io.concordat.engine.internal.order.intake.WaitingClients.Entry;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class SharedCustody implements Custody {
     private final ReplicaLoop replica;
     private final Protocol protocol;
-    private final PendingBundles pending;
+    private final WaitingClients pending;
     private final FairQueue queue;
     private final DeadlineWatch deadlines;
     private boolean diskFull;
 
     SharedCustody(
-            ReplicaLoop replica, Protocol protocol, PendingBundles pending, FairQueue queue, DeadlineWatch deadlines) {
+            ReplicaLoop replica, Protocol protocol, WaitingClients pending, FairQueue queue, DeadlineWatch deadlines) {
         this.replica = replica;
         this.protocol = protocol;
         this.pending = pending;

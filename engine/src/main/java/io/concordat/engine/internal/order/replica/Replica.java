@@ -26,8 +26,8 @@ import io.concordat.engine.internal.order.intake.Admission;
 import io.concordat.engine.internal.order.intake.Backpressure;
 import io.concordat.engine.internal.order.intake.Batcher;
 import io.concordat.engine.internal.order.intake.DurableProgress;
-import io.concordat.engine.internal.order.intake.PendingBundles;
 import io.concordat.engine.internal.order.intake.PendingReads;
+import io.concordat.engine.internal.order.intake.WaitingClients;
 import io.concordat.engine.internal.order.peers.PeerTraffic;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
 import io.concordat.engine.internal.state.snapshot.StoreTransfer;
@@ -144,7 +144,7 @@ public final class Replica extends ReplicaLoop {
         this.stateLoss = new StateLossMonitor(context, protocol);
         this.backpressure =
                 new Backpressure(context.limits(), context.parts().pendingBudget(setup), context.parts().counters);
-        PendingBundles pending = new PendingBundles(context.frames(), context.limits(), backpressure);
+        WaitingClients pending = new WaitingClients(context.frames(), context.limits(), backpressure);
         this.reads = new PendingReads(context.frames(), backpressure, clock, newWakeUp(clock));
         this.applier = new Applier(context, start, pending.routes(), new FromApplier());
         this.continuing = Math.max(applier.applied(), context.boundary().index() + 1);

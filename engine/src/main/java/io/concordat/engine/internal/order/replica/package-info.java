@@ -3,7 +3,7 @@
  *
  * <ol>
  *   <li>{@code intake.Admission} checks role, room, form and signature of its bundle.
- *   <li>{@code intake.PendingBundles} stores which client waits, and {@code intake.Batcher} fills a batch. Under PBFT
+ *   <li>{@code intake.WaitingClients} stores which client waits, and {@code intake.Batcher} fills a batch. Under PBFT
  *       the primary adds the bundles that backups have forwarded.
  *   <li>{@code Replica} hands the batch to the protocol, and {@code EffectRunner} carries out the effects. {@code
  *       peers.PeerTraffic} sends messages once the writes that they depend on are synced.

@@ -9,8 +9,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.GroupCounters;
-import io.concordat.engine.internal.order.intake.PendingBundles.Arrival;
-import io.concordat.engine.internal.order.intake.PendingBundles.Entry;
+import io.concordat.engine.internal.order.intake.WaitingClients.Entry;
 import io.concordat.runtime.Budget;
 import io.concordat.transport.wire.ClientWire;
 import java.io.IOException;
@@ -24,7 +23,7 @@ class KeyFairnessTest {
     private final Budget budget = new Budget(Limits.DEFAULTS.pendingBytes());
     private final Backpressure backpressure = new Backpressure(Limits.DEFAULTS, budget, new GroupCounters());
     private final ClientFrames frames = new ClientFrames(0, 0);
-    private final PendingBundles pending = new PendingBundles(frames, Limits.DEFAULTS, backpressure);
+    private final WaitingClients pending = new WaitingClients(frames, Limits.DEFAULTS, backpressure);
     private final Forwards forwards = new Forwards(pending);
     private final FairQueue queue = new FairQueue(backpressure.window, forwards::leftQueue);
     private int sessions;

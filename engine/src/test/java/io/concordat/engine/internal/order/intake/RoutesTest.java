@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
-import io.concordat.engine.internal.order.intake.PendingBundles.Arrival;
-import io.concordat.engine.internal.order.intake.PendingBundles.SessionKey;
 import io.concordat.engine.internal.order.replica.ContractNode;
 import io.concordat.engine.internal.order.replica.FakeClient;
 import java.util.ArrayList;

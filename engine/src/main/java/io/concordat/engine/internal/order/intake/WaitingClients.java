@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /** Bundles that are admitted and not yet executed, by session, and the connections that wait. Confined to the loop. */
-public final class PendingBundles {
+public final class WaitingClients {
     private final ClientFrames frames;
     private final Limits limits;
     private final Routes routes;
@@ -121,7 +121,7 @@ public final class PendingBundles {
         }
     }
 
-    public PendingBundles(ClientFrames frames, Limits limits, Backpressure backpressure) {
+    public WaitingClients(ClientFrames frames, Limits limits, Backpressure backpressure) {
         this.frames = frames;
         this.limits = limits;
         this.routes = new Routes(limits);
@@ -392,51 +392,5 @@ public final class PendingBundles {
     Entry find(Bundle bundle) {
         SessionBundles waiting = sessions.get(SessionKey.of(bundle));
         return waiting == null ? null : waiting.find(bundle);
-    }
-
-    /**
-     * A session id with the key of the client that uses it. Only execution checks who owns a session. Until then
-     * another client that names it must neither get its replies nor block it.
-     */
-    public record SessionKey(Bytes session, Bytes clientKey) {
-        public static SessionKey of(Bundle bundle) {
-            return new SessionKey(bundle.session(), bundle.clientKey());
-        }
-
-        /** For longer use than the bundle: a slice would keep the whole frame in memory. */
-        SessionKey compact() {
-            return new SessionKey(session.compact(), clientKey.compact());
-        }
-    }
-
-    /**
-     * A bundle on its way from a connection to the loop, which must run {@link #taken} when it takes the bundle.
-     *
-     * @param bundle checked, or without its payload and unchecked when {@code held} is null
-     * @param held the budget that holds its bytes; null when there was no room and it must be refused in its turn
-     * @param deadline by the node's monotonic clock; later it is not begun any more
-     * @param query null unless the bundle is a query from its client
-     */
-    public record Arrival(
-            ClientConnection from,
-            Bundle bundle,
-            @Nullable Budget held,
-            long deadline,
-            Runnable taken,
-            @Nullable OrderedQuery query) {
-        public Arrival(ClientConnection from, Bundle bundle, @Nullable Budget held, long deadline, Runnable taken) {
-            this(from, bundle, held, deadline, taken, null);
-        }
-
-        boolean expired(long now) {
-            return RequestDeadlines.isOver(deadline, now);
-        }
-
-        /** Releases its bytes, because it is not admitted. */
-        public void giveBack() {
-            if (held != null) {
-                held.giveBack(bundle.encoded().length());
-            }
-        }
     }
 }
