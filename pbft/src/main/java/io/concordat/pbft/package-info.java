@@ -17,7 +17,7 @@
  *
  * <ul>
  *   <li>{@code PbftProtocol} receives every event. Begin here.
- *   <li>A batch is cut before that, by {@code Batcher.nextBatch} in {@code io.concordat.engine.internal.order.replica}.
+ *   <li>A batch is cut before that, by {@code Batcher.nextBatch} in {@code io.concordat.engine.internal.order.intake}.
  *   <li>{@code Agreement} runs the three phases. {@code accept} and {@code prepare} make a vote durable before it is
  *       sent, and {@code commit} decides a batch. {@code PbftPromises} lists the record behind each vote.
  *   <li>{@code SlotExecution} appends decided batches to the log and hands them to the state machine.

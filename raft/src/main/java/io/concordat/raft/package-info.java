@@ -16,7 +16,7 @@
  *
  * <ul>
  *   <li>A batch is cut before it comes here, by {@code Batcher.nextBatch} in {@code
- *       io.concordat.engine.internal.order.replica}. {@code Leader.append} puts it into the log.
+ *       io.concordat.engine.internal.order.intake}. {@code Leader.append} puts it into the log.
  *   <li>A vote becomes durable in {@code Ballot}: {@code VoteReply} leaves only after that write is done.
  *   <li>An entry becomes committed in {@code Leader.advanceCommit}, by the rule of {@code CommitRule}.
  *   <li>A leader steps down in {@code Leader.tick} (no quorum, or its disk stalls) and {@code Roles.adopt} (a later

@@ -18,11 +18,15 @@ public abstract class ReplicaLoop {
     private static final int MAX_PER_DRAIN = 1_024;
 
     public final Loop loop;
+    /** Pays for the work that I/O threads do for this replica. */
+    public final InlineTime inlineTime;
+
     private final MpscQueue<Runnable> inputs = new MpscQueue<>();
     private final AtomicBoolean woken = new AtomicBoolean();
     public volatile boolean stopped;
 
-    public ReplicaLoop(Loop loop) {
+    public ReplicaLoop(Loop loop, InlineTime inlineTime) {
+        this.inlineTime = inlineTime;
         this.loop = loop;
     }
 
@@ -67,11 +71,11 @@ public abstract class ReplicaLoop {
     /**
      * As above, for a request. The work begins when the I/O thread has posted all requests that arrived with this one,
      * so that they share a batch or a round of reads. It does not wait for any that have yet to arrive, and is paid
-     * from {@code time}.
+     * from {@link #inlineTime}.
      */
-    public final void postFrom(ClientConnection client, InlineTime time, Runnable input, Runnable afterStop) {
+    public final void postFrom(ClientConnection client, Runnable input, Runnable afterStop) {
         offer(input, afterStop);
-        client.afterReading(() -> time.run(this::drainHere));
+        client.afterReading(() -> inlineTime.run(this::drainHere));
     }
 
     private void offer(Runnable input, Runnable afterStop) {

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * proposed, and a faulty member's backlog holds up no other copy. Confined to the loop.
  */
 final class Forwards {
-    private final WaitingClients pending;
+    private final WaitingClients clients;
     /** The forwards that still need a slot, by the digest of their bundle. */
     private final Map<Hash, List<Entry>> copies = new LinkedHashMap<>();
 
-    Forwards(WaitingClients pending) {
-        this.pending = pending;
+    Forwards(WaitingClients clients) {
+        this.clients = clients;
     }
 
     /** Returns the entry for the queue; null for a repeat, or if the member has no room. It then forwards again. */
@@ -36,9 +36,9 @@ final class Forwards {
                 .anyMatch(copy -> copy.sender().equals(name))) {
             return null;
         }
-        Backpressure.ClientShare share = pending.backpressure.enter(name);
+        Backpressure.ClientShare share = clients.backpressure.enter(name);
         boolean room = share.pending.take(bundle.encoded().length());
-        pending.backpressure.leave(share);
+        clients.backpressure.leave(share);
         if (!room) {
             return null;
         }
@@ -54,7 +54,7 @@ final class Forwards {
      */
     void proposed(Entry entry) {
         settle(entry.bundle(), entry.forwarded ? Need.TURN : Need.NOTHING);
-        Entry ofClient = entry.forwarded ? pending.find(entry.bundle()) : entry;
+        Entry ofClient = entry.forwarded ? clients.find(entry.bundle()) : entry;
         if (ofClient != null) {
             ofClient.need = Need.TURN;
         }

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /** Only the leader holds bundles, as under Raft. It refuses what it cannot propose, and the client tries elsewhere. */
 final class LeaderCustody implements Custody {
     private final ReplicaLoop replica;
-    private final WaitingClients pending;
+    private final WaitingClients clients;
     private final FairQueue queue;
     private final DeadlineWatch deadlines;
 
-    LeaderCustody(ReplicaLoop replica, WaitingClients pending, FairQueue queue, DeadlineWatch deadlines) {
+    LeaderCustody(ReplicaLoop replica, WaitingClients clients, FairQueue queue, DeadlineWatch deadlines) {
         this.replica = replica;
-        this.pending = pending;
+        this.clients = clients;
         this.queue = queue;
         this.deadlines = deadlines;
     }
@@ -38,7 +38,7 @@ final class LeaderCustody implements Custody {
 
     @Override
     public void notProposed(List<Entry> entries, Effect.Intake intake) {
-        pending.refuse(entries, intake.proposals() == Effect.Proposals.NO_SPACE ? NO_SPACE : notLeader(intake));
+        clients.refuse(entries, intake.proposals() == Effect.Proposals.NO_SPACE ? NO_SPACE : notLeader(intake));
     }
 
     @Override
@@ -48,11 +48,11 @@ final class LeaderCustody implements Custody {
             return intake;
         }
         if (!now.role().leads()) {
-            pending.leadsNoMore(now.leader());
+            clients.leadsNoMore(now.leader());
         }
         // What was never proposed may be sent elsewhere at once; the outcome of the rest is unknown.
-        pending.refuse(queue.drain(), notLeader(intake));
-        pending.refuseAll(new ClientFrames.Refusal(ErrorCode.LEADERSHIP_LOST, "", now.leader(), false));
+        clients.refuse(queue.drain(), notLeader(intake));
+        clients.refuseAll(new ClientFrames.Refusal(ErrorCode.LEADERSHIP_LOST, "", now.leader(), false));
         deadlines.leaderChanged();
         return Effect.Intake.OPEN;
     }

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 final class SharedCustody implements Custody {
     private final ReplicaLoop replica;
     private final Protocol protocol;
-    private final WaitingClients pending;
+    private final WaitingClients clients;
     private final FairQueue queue;
     private final DeadlineWatch deadlines;
     private boolean diskFull;
 
     SharedCustody(
-            ReplicaLoop replica, Protocol protocol, WaitingClients pending, FairQueue queue, DeadlineWatch deadlines) {
+            ReplicaLoop replica, Protocol protocol, WaitingClients clients, FairQueue queue, DeadlineWatch deadlines) {
         this.replica = replica;
         this.protocol = protocol;
-        this.pending = pending;
+        this.clients = clients;
         this.queue = queue;
         this.deadlines = deadlines;
     }
@@ -62,7 +62,7 @@ final class SharedCustody implements Custody {
     /** Other members may still execute these bundles. */
     private void refusePending() {
         queue.drain();
-        pending.refuseAll(new ClientFrames.Refusal(ErrorCode.NO_SPACE, NO_SPACE.message(), 0, false));
+        clients.refuseAll(new ClientFrames.Refusal(ErrorCode.NO_SPACE, NO_SPACE.message(), 0, false));
     }
 
     @Override
@@ -86,14 +86,14 @@ final class SharedCustody implements Custody {
      */
     @Override
     public void snapshotInstalled() {
-        pending.skipped();
+        clients.skipped();
         passOn();
     }
 
     private void passOn() {
         queue.drain();
         deadlines.leaderChanged();
-        pending.passed().forEach(replica.role().role().leads() ? queue::add : this::awaitFromPrimary);
+        clients.passed().forEach(replica.role().role().leads() ? queue::add : this::awaitFromPrimary);
     }
 
     @Override

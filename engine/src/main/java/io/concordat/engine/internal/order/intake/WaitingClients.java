@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
-/** Bundles that are admitted and not yet executed, by session, and the connections that wait. Confined to the loop. */
-public final class WaitingClients {
+/** Who waits for the {@link PendingBundles}: their sessions, connections and keys. Confined to the loop. */
+final class WaitingClients {
     private final ClientFrames frames;
     private final Limits limits;
     private final Routes routes;
@@ -121,15 +121,14 @@ public final class WaitingClients {
         }
     }
 
-    public WaitingClients(ClientFrames frames, Limits limits, Backpressure backpressure) {
+    WaitingClients(ClientFrames frames, Limits limits, Backpressure backpressure) {
         this.frames = frames;
         this.limits = limits;
         this.routes = new Routes(limits);
         this.backpressure = backpressure;
     }
 
-    /** Which connection gets the replies and events of a session. */
-    public Routes routes() {
+    Routes routes() {
         return routes;
     }
 

@@ -1,4 +1,4 @@
-/** A client's request until it is proposed or answered: admission, limits, queues and batches. */
+/** A client's request from its admission until it is settled: admission, limits, queues and batches. */
 @NullMarked
 package io.concordat.engine.internal.order.intake;
 

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.order.replica;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.Dismissal;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ReplicaLoop;
@@ -8,23 +9,59 @@ import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
+import io.concordat.runtime.internal.Logs;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
 
 /** Requests of administrators, and of the node itself, that the protocol has not answered yet. Confined to the loop. */
 final class AdminRequests {
+    private static final Logger LOG = Logs.of(AdminRequests.class);
     private static final int MOST_OPEN = 16;
     private static final long LONGEST_TRANSFER_NANOS = 5_000_000_000L; // a protocol answers long before
 
     private final ReplicaLoop replica;
     private final Protocol protocol;
+    private final String group;
+    private final UnseatingLimit moves;
     private final TreeMap<Long, Consumer<AdminRequest.Outcome>> open = new TreeMap<>();
     private long last;
 
-    AdminRequests(ReplicaLoop replica, Protocol protocol) {
+    AdminRequests(ReplicaLoop replica, Protocol protocol, String group, UnseatingLimit moves) {
         this.replica = replica;
         this.protocol = protocol;
+        this.group = group;
+        this.moves = moves;
+    }
+
+    /** Any thread. */
+    void ofAdministrator(Bytes key, AdminRequest asked, Consumer<AdminRequest.Outcome> requester) {
+        Consumer<AdminRequest.Outcome> answer = logged(asked, requester);
+        post(key, !(asked instanceof AdminRequest.TakeSnapshot), () -> request(asked, answer), answer);
+    }
+
+    /** Any thread. */
+    void ofAdministrator(Bytes key, Dismissal asked, Consumer<AdminRequest.Outcome> requester) {
+        Consumer<AdminRequest.Outcome> answer = logged(asked, requester);
+        post(key, true, () -> answer.accept(dismiss(asked)), answer);
+    }
+
+    private Consumer<AdminRequest.Outcome> logged(Object asked, Consumer<AdminRequest.Outcome> requester) {
+        return outcome -> {
+            LOG.info("group {}: an administrator asked for {}: {}", group, asked, outcome);
+            requester.accept(outcome);
+        };
+    }
+
+    private void post(Bytes key, boolean unseats, Runnable work, Consumer<AdminRequest.Outcome> refused) {
+        replica.postHere(
+                () -> {
+                    Optional<AdminRequest.Outcome> refusal = unseats ? moves.refusal(key) : Optional.empty();
+                    refusal.ifPresentOrElse(refused, work);
+                },
+                () -> refused.accept(new AdminRequest.Outcome.Refused(ErrorCode.NOT_LEADER, "")));
     }
 
     void request(AdminRequest request, Consumer<AdminRequest.Outcome> requester) {
@@ -61,7 +98,7 @@ final class AdminRequests {
     }
 
     /** Answers at once, with the leader that this replica still follows. */
-    AdminRequest.Outcome dismiss(Dismissal dismissal) {
+    private AdminRequest.Outcome dismiss(Dismissal dismissal) {
         Protocol.Status now = protocol.status();
         if (dismissal.epoch() != now.epoch()) {
             return new AdminRequest.Outcome.Refused(ErrorCode.NOT_READY, "it is in epoch " + now.epoch());

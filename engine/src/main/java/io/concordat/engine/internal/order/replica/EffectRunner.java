@@ -9,8 +9,8 @@ import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.engine.internal.order.idle.Ticker;
-import io.concordat.engine.internal.order.intake.Batcher;
 import io.concordat.engine.internal.order.intake.DurableProgress;
+import io.concordat.engine.internal.order.intake.PendingBundles;
 import io.concordat.engine.internal.order.intake.PendingReads;
 import io.concordat.engine.internal.order.peers.PeerTraffic;
 import io.concordat.protocol.Effect;
@@ -30,7 +30,7 @@ final class EffectRunner implements Effect.Visitor {
     private final ApplyGate gate;
     private final Applier applier;
     private final PendingReads reads;
-    private final Batcher batcher;
+    private final PendingBundles bundles;
     private final AdminRequests admin;
     private final Ticker ticker;
     private final PeerTraffic peers;
@@ -51,7 +51,7 @@ final class EffectRunner implements Effect.Visitor {
             ApplyGate gate,
             Applier applier,
             PendingReads reads,
-            Batcher batcher,
+            PendingBundles bundles,
             AdminRequests admin,
             Ticker ticker,
             PeerTraffic peers,
@@ -66,7 +66,7 @@ final class EffectRunner implements Effect.Visitor {
         this.gate = parts.gate();
         this.applier = parts.applier();
         this.reads = parts.reads();
-        this.batcher = parts.batcher();
+        this.bundles = parts.bundles();
         this.admin = parts.admin();
         this.ticker = parts.ticker();
         this.peers = parts.peers();
@@ -107,7 +107,7 @@ final class EffectRunner implements Effect.Visitor {
     @Override
     public void on(Effect.Send effect) {
         if (effect.message() instanceof AdmittedForward forward) {
-            batcher.forwarded(forward);
+            bundles.forwarded(forward);
         } else {
             sends.add(effect);
         }
@@ -128,7 +128,7 @@ final class EffectRunner implements Effect.Visitor {
     public void on(Effect.Apply effect) {
         ticker.busy(replica.now());
         progress.applying(effect.entries());
-        batcher.decided(effect.entries());
+        bundles.decided(effect.entries());
         gate.apply(effect.entries());
     }
 
@@ -147,17 +147,17 @@ final class EffectRunner implements Effect.Visitor {
 
     @Override
     public void on(Effect.Accepted effect) {
-        batcher.accepted(effect);
+        bundles.accepted(effect);
     }
 
     @Override
     public void on(Effect.Refused effect) {
-        batcher.refused(effect.proposalId());
+        bundles.refused(effect.proposalId());
     }
 
     @Override
     public void on(Effect.Intake effect) {
-        batcher.intake(effect);
+        bundles.intake(effect);
     }
 
     @Override

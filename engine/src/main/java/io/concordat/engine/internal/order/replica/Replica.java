@@ -5,6 +5,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Handover;
+import io.concordat.crypto.Verifier;
 import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.EpochMessage;
@@ -22,12 +23,13 @@ import io.concordat.engine.internal.order.idle.Activity;
 import io.concordat.engine.internal.order.idle.IdleGroups;
 import io.concordat.engine.internal.order.idle.Quiescence;
 import io.concordat.engine.internal.order.idle.Ticker;
+import io.concordat.engine.internal.order.intake.AccessRules;
 import io.concordat.engine.internal.order.intake.Admission;
 import io.concordat.engine.internal.order.intake.Backpressure;
 import io.concordat.engine.internal.order.intake.Batcher;
 import io.concordat.engine.internal.order.intake.DurableProgress;
+import io.concordat.engine.internal.order.intake.PendingBundles;
 import io.concordat.engine.internal.order.intake.PendingReads;
-import io.concordat.engine.internal.order.intake.WaitingClients;
 import io.concordat.engine.internal.order.peers.PeerTraffic;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
 import io.concordat.engine.internal.state.snapshot.StoreTransfer;
@@ -79,11 +81,11 @@ public final class Replica extends ReplicaLoop {
     private final AbsentVoters absent;
 
     private final PendingReads reads;
+    private final PendingBundles bundles;
     private final Batcher batcher;
     private final PeerTraffic peers;
     private final PeerTraffic.Gate traffic;
     private final ClientRequests requests;
-    private final Admission clients;
     private final StatusReporter reporter;
     private final Readiness readiness;
     private final LeaderWork leaderWork;
@@ -127,14 +129,19 @@ public final class Replica extends ReplicaLoop {
 
     /** Starts the protocol; {@link #start} starts the clock. */
     public Replica(ReplicaContext context, ReplicaStart start, PeerTraffic peers, IdleGroups idle, Listener listener) {
-        super(context.parts().loop);
+        super(context.parts().loop, context.parts().node.inlineTime());
         HostSetup setup = context.setup();
         this.context = context;
         this.listener = listener;
         this.clock = context.clock();
         this.protocol = ProtocolWiring.start(context, start);
         this.dates = new DateWatch(context, protocol);
-        this.admin = new AdminRequests(this, protocol);
+        this.admin = new AdminRequests(
+                this,
+                protocol,
+                context.group().name(),
+                new UnseatingLimit(
+                        setup.settings(), context.history().roster().voters().size(), clock));
         this.now = clock.monotonicNanos();
         this.quiescence = new Quiescence(context, idle.heartbeats(), protocol, this::unoccupied, () -> post(() -> {}));
         this.ticker = new Ticker(context, idle, protocol, quiescence, new FromTicker());
@@ -144,16 +151,16 @@ public final class Replica extends ReplicaLoop {
         this.stateLoss = new StateLossMonitor(context, protocol);
         this.backpressure =
                 new Backpressure(context.limits(), context.parts().pendingBudget(setup), context.parts().counters);
-        WaitingClients pending = new WaitingClients(context.frames(), context.limits(), backpressure);
+        this.bundles = new PendingBundles(setup, this, protocol, context.frames(), backpressure);
         this.reads = new PendingReads(context.frames(), backpressure, clock, newWakeUp(clock));
-        this.applier = new Applier(context, start, pending.routes(), new FromApplier());
+        this.applier = new Applier(context, start, bundles.routes(), new FromApplier());
         this.continuing = Math.max(applier.applied(), context.boundary().index() + 1);
         this.gate = new ApplyGate(context, applier);
         this.progress = new DurableProgress(
                 context.opened().tail().index(),
                 applier.position(),
                 !setup.protocol().promises().logsPrecedeCommitment());
-        this.batcher = new Batcher(context, protocol, pending, progress, this);
+        this.batcher = new Batcher(setup, this, bundles, progress, context.newGroupClock());
         ProofService proofs = new ProofService(context, applier);
         EnrolledKeys keys = new EnrolledKeys(setup.genesis(), context.history().configuration());
         this.peers = peers;
@@ -170,17 +177,19 @@ public final class Replica extends ReplicaLoop {
                 new StateExchange.Parts(applier.divergence, snapshots, repair, outvoted, admin, batcher, roots),
                 (to, message) -> peers.send(traffic, to, message, 0));
         this.reporter = new StatusReporter(context, applier, snapshots, backpressure, readiness);
+        // A bundle comes from its client and again with the primary's proposal where every member takes bundles.
+        Verifier verifier = context.everyMember() ? context.cachingVerifier() : context.verifier();
         this.requests = new ClientRequests(
                 this,
-                context,
-                ticker,
-                new ClientRequests.Handlers(applier, batcher, pending.routes(), reads, reporter, proofs, admin));
-        this.clients = new Admission(context, keys, backpressure, requests);
+                context.frames(),
+                new AccessRules(setup, context.groupContext(), keys, context.conditions()),
+                new Admission(setup, this, context.frames(), backpressure, verifier),
+                new ClientRequests.Handlers(bundles, reads, applier, reporter, proofs, admin, ticker));
         this.runner = new EffectRunner(
                 context,
                 this,
                 new EffectRunner.Parts(
-                        progress, snapshots, roots, gate, applier, reads, batcher, admin, ticker, peers, traffic),
+                        progress, snapshots, roots, gate, applier, reads, bundles, admin, ticker, peers, traffic),
                 this::roleChanged);
         this.placement = new LeaderPlacement(context, this, protocol, admin);
         this.leaderWork = new LeaderWork(context, protocol, applier, batcher, readiness);
@@ -235,8 +244,8 @@ public final class Replica extends ReplicaLoop {
         absent.round();
     }
 
-    public Admission clients() {
-        return clients;
+    public ClientRequests clients() {
+        return requests;
     }
 
     /** See {@link ReplicaContext#settles}. */
@@ -299,7 +308,7 @@ public final class Replica extends ReplicaLoop {
     public void diskSpace(boolean full) {
         post(() -> {
             diskFull = full;
-            batcher.diskSpace(full);
+            bundles.diskSpace(full);
             step(new Event.DiskSpace(full));
         });
     }
@@ -323,7 +332,7 @@ public final class Replica extends ReplicaLoop {
         post(() -> {
             step(event);
             if (event instanceof Event.SnapshotInstalled) {
-                batcher.snapshotInstalled();
+                bundles.snapshotInstalled();
             }
         });
     }
@@ -481,7 +490,7 @@ public final class Replica extends ReplicaLoop {
         }
         if (context.parts().storeSpace.isLow()) {
             conditions().raise(Condition.DISK_FULL, StoreSpace.LOW);
-        } else if (diskFull || batcher.lacksSpace()) {
+        } else if (diskFull || bundles.lacksSpace()) {
             conditions()
                     .raise(
                             Condition.DISK_FULL,
@@ -493,7 +502,7 @@ public final class Replica extends ReplicaLoop {
 
     private boolean isAskedFor() {
         return backpressure.held() != 0
-                || batcher.hasPending()
+                || !bundles.isEmpty()
                 || !admin.isEmpty()
                 || context.parts().tenures.hasWork();
     }
@@ -550,7 +559,7 @@ public final class Replica extends ReplicaLoop {
             stateLoss.noticed();
         }
         LeaderLog.changed(context, before, change);
-        batcher.roleChanged(before);
+        bundles.roleChanged(before);
         reads.leaderChanged();
         if (before.role().leads() && !change.role().leads()) {
             reads.refuseAll(new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", change.leader(), true));
@@ -562,6 +571,7 @@ public final class Replica extends ReplicaLoop {
     public void afterInputs() {
         placement.afterInputs();
         leaderWork.afterInputs(role.term());
+        bundles.afterInputs(now);
         batcher.next(now);
         // A PBFT voter confirms a read by itself, and a Raft leader paces its own rounds.
         boolean asksLeader = context.votes() && !context.everyMember() && role.role() == Role.FOLLOWER;
@@ -593,7 +603,7 @@ public final class Replica extends ReplicaLoop {
                     context.writer().flush();
                 }
                 gate.releaseIfRoom();
-                batcher.tick(now, context.quorumNeeds(inTransit) || inTransit.contains(role().leader()));
+                bundles.tick(now, context.quorumNeeds(inTransit) || inTransit.contains(role().leader()));
                 readiness.ticked(due, now);
                 refreshStatus();
                 ticker.ticked(now);
@@ -623,7 +633,7 @@ public final class Replica extends ReplicaLoop {
                 }
                 // First, or the protocol would take a bundle that must be ordered again for a copy of these.
                 step(new Event.Applied(index));
-                batcher.applied(index, nextDeadline, entries, newCommands);
+                bundles.applied(index, nextDeadline, entries, newCommands);
                 listener.executed();
                 if (!replayed && index >= context.opened().tail().index()) {
                     replayed = true;

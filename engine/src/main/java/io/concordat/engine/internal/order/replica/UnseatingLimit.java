@@ -5,6 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
+import io.concordat.runtime.HostRuntime.Clock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -20,19 +21,22 @@ final class UnseatingLimit {
 
     private final boolean limited;
     private final int most;
+    private final Clock clock;
     private final Map<Bytes, Deque<Long>> recent = new TreeMap<>();
 
     /** Under PBFT, reaching a named voter takes up to one move for each of the {@code voters}. */
-    UnseatingLimit(Settings agreed, int voters) {
+    UnseatingLimit(Settings agreed, int voters, Clock clock) {
+        this.clock = clock;
         this.limited = Threshold.isJoint(agreed);
         this.most = voters;
     }
 
     /** Counts a move, or returns why {@code key} may make none now. */
-    Optional<AdminRequest.Outcome> refusal(Bytes key, long nowNanos) {
+    Optional<AdminRequest.Outcome> refusal(Bytes key) {
         if (!limited) {
             return Optional.empty();
         }
+        long nowNanos = clock.monotonicNanos();
         Deque<Long> times = recent.computeIfAbsent(key, first -> new ArrayDeque<>());
         times.removeIf(time -> nowNanos - time >= PERIOD_NANOS);
         if (times.size() < most) {
