@@ -116,7 +116,7 @@ class BundleTest {
                         Bundle.pom(ROOT).stem() + ".pom",
                         Bundle.pom(ROOT.resolve("library/bom")).stem() + ".pom");
         assertThat(bundle.keySet())
-                .noneMatch(path -> path.matches(".*-(acceptance|examples|compatibility|release)/.*"));
+                .noneMatch(path -> path.matches(".*-(acceptance|examples|compatibility|release|stored-data)/.*"));
         assertThat(new String(bundle.get(node + ".jar.asc"), StandardCharsets.US_ASCII))
                 .startsWith("-----BEGIN PGP SIGNATURE-----");
     }

@@ -1,0 +1,126 @@
+package io.concordat.stored;
+
+import static io.concordat.cli.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.Concordat;
+import io.concordat.api.Node;
+import io.concordat.change.internal.Revisions;
+import io.concordat.client.MemberAddress;
+import io.concordat.config.Settings;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.NewMember;
+import io.concordat.files.NodeFile;
+import io.concordat.net.Ed25519Key;
+import io.concordat.node.ClusterInit;
+import io.concordat.node.PortAllocator;
+import io.concordat.remote.ConcordatAdmin;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Directories that a release has written take part in changes. */
+@Tag("slow")
+class StoredDataChangesTest {
+    @TempDir
+    Path directory;
+
+    @TempDir
+    Path added;
+
+    private final int port = PortAllocator.freeRun(20);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.2/alone-killed", "0.1/alone-stopped"})
+    void aGroupOfOneGetsPortsAndHandsItsDataToAnAddedMember(String name) throws Exception {
+        try (Sample sample = new Sample(name, directory)) {
+            sample.startAlone();
+            sample.stop();
+            assertThat(directory.resolve("member.key")).content().startsWith("concordat-member 1\n");
+
+            StoredDataTest.assertCounters(sample.startWithOwnGroups(
+                    Concordat.node(directory).raft("a=127.0.0.1:" + port).openPorts()));
+            try (ConcordatAdmin admin = ConcordatAdmin.connect(directory.resolve(ClientFile.ADMIN))) {
+                int learner = join(admin, NodeFile.read(directory).settings());
+                sample.startWithOwnGroups(Concordat.node(added));
+                admin.replace(1, learner);
+            }
+            sample.stop();
+
+            StoredDataTest.assertCounters(sample.startWithOwnGroups(Concordat.node(added)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = "0.1/raft-stopped")
+    void aClusterReplacesAMember(String name) throws Exception {
+        try (Sample sample = new Sample(name, directory);
+                ConcordatAdmin admin = ConcordatAdmin.connect(directory.resolve(ClientFile.ADMIN))) {
+            sample.startCluster();
+            int learner = join(admin, NodeFile.read(sample.homes().get(0)).settings());
+            Node node = sample.start(added);
+
+            admin.replace(1, learner);
+
+            StoredDataTest.assertCounters(node);
+            eventually("the added member serves", node::ready);
+        }
+    }
+
+    @Tag("nightly")
+    @ParameterizedTest
+    @ValueSource(strings = "0.2/pbft-stopped")
+    void aPbftClusterReplacesAMemberToo(String name) throws Exception {
+        aClusterReplacesAMember(name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.2/pbft-stopped", "0.1/raft-stopped"})
+    void aClusterKeepsEveryValueOverItsUpgradeAndTheNextStart(String name) throws Exception {
+        try (Sample sample = new Sample(name, directory)) {
+            sample.startCluster();
+            assertThat(sample.firstNode().configuration().revision()).isEqualTo(2);
+
+            assertThat(sample.run("upgrade").exits(0).object()).containsEntry("revision", (long) Revisions.NEWEST);
+
+            StoredDataTest.assertEveryValue(sample);
+            sample.run("snapshot save --all").exits(0);
+            sample.stop();
+            sample.assertVerified();
+            sample.startCluster();
+            StoredDataTest.assertCounters(sample.firstNode());
+            sample.awaitEqualStates("main");
+        }
+    }
+
+    @Test
+    void aRevisionThatWasEditedIntoTheClusterFileIsRefused() throws Exception {
+        try (Sample sample = new Sample("0.2/raft-stopped", directory)) {
+            Path file = sample.homes().get(0).resolve(ClusterFile.NAME);
+            Files.writeString(file, ClusterFile.read(file).withRevision(3).write());
+
+            assertThatThrownBy(() -> sample.start(sample.homes().get(0)))
+                    .hasMessageContaining("begun under engine revision 2");
+        }
+    }
+
+    private int join(ConcordatAdmin admin, Settings own) throws IOException {
+        Ed25519Key key = Ed25519Key.generate(new SecureRandom());
+        int node = admin.addLearner(key.publicKey(), new MemberAddress("127.0.0.1", port + 10, port + 11))
+                .node();
+        ClusterInit.join(
+                added,
+                ClusterFile.read(directory.resolve(ClusterFile.NAME)),
+                admin.history(),
+                new NewMember(node, key, ClientFile.read(directory.resolve(ClientFile.NAME)), own));
+        return node;
+    }
+}
