@@ -74,6 +74,11 @@ module io.concordat.core {
             io.concordat.simulation;
     exports io.concordat.memory.internal.legacy to
             io.concordat.client;
+    exports io.concordat.protocol.internal to
+            io.concordat.engine,
+            io.concordat.pbft,
+            io.concordat.raft,
+            io.concordat.simulation;
     exports io.concordat.runtime.internal to
             io.concordat.client,
             io.concordat.engine,

@@ -1,5 +1,6 @@
 package io.concordat.protocol;
 
+import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.Protocol.Role;
@@ -81,6 +82,14 @@ public sealed interface Effect {
 
     /** The proposal is in the log at this index; its outcome is decided there. */
     record Accepted(long proposalId, long index, long term) implements Effect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.on(this);
+        }
+    }
+
+    /** At a leader: {@code member} has forwarded a bundle, which should wait for a batch like those of clients. */
+    record Forwarded(int member, Bundle bundle) implements Effect {
         @Override
         public void accept(Visitor visitor) {
             visitor.on(this);
@@ -259,6 +268,8 @@ public sealed interface Effect {
         void on(RefuseRead effect);
 
         void on(Accepted effect);
+
+        void on(Forwarded effect);
 
         void on(Refused effect);
 

@@ -58,8 +58,13 @@ public sealed interface Event {
         }
     }
 
-    /** The answer to {@link Effect.ReadRoot}; {@code bytes} is the size of a snapshot of that state. */
-    record RootRead(long index, Hash root, long bytes) implements Event {
+    /**
+     * The answer to {@link Effect.ReadRoot}.
+     *
+     * @param bytes the size of a snapshot of that state
+     * @param signable false if this replica's state may be wrong, so that it must never sign this root
+     */
+    record RootRead(long index, Hash root, long bytes, boolean signable) implements Event {
         @Override
         public void accept(Visitor visitor) {
             visitor.on(this);

@@ -114,5 +114,11 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
             }
             return chosen;
         }
+
+        /** As {@link #choose}, but at the snapshot {@code earlier} if that frees more. See {@link Protocol#trimLog}. */
+        public LogTail trimmed(LogTail boundary, long neededAfter, long appendedBytes, LogTail earlier) {
+            LogTail chosen = choose(boundary, neededAfter, appendedBytes);
+            return earlier.index() > chosen.index() && earlier.index() <= neededAfter ? earlier : chosen;
+        }
     }
 }

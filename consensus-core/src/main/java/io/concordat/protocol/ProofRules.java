@@ -8,7 +8,6 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
-import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKey;
@@ -32,7 +31,7 @@ public interface ProofRules {
         }
 
         @Override
-        public Audit examine(ProofContext proofContext, int self, LogTail boundary) {
+        public Audit examine(ProofContext proofContext, int self, LogTail boundary, List<Integer> leaderOrder) {
             throw new UnsupportedOperationException("nothing is certified");
         }
 
@@ -60,13 +59,9 @@ public interface ProofRules {
      *
      * @param self the member that owns the directory
      * @param boundary the entry before the first one in the log
+     * @param leaderOrder see {@link EpochTerms}. It can decide who may propose
      */
-    Audit examine(ProofContext proofContext, int self, LogTail boundary);
-
-    /** As above, with the settings that the protocol has started with. They can decide who may propose. */
-    default Audit examine(ProofContext proofContext, int self, LogTail boundary, Settings epoch) {
-        return examine(proofContext, self, boundary);
-    }
+    Audit examine(ProofContext proofContext, int self, LogTail boundary, List<Integer> leaderOrder);
 
     /** Why {@code certificate} does not prove that the group decided this digest at this index, or null if it does. */
     @Nullable

@@ -2,6 +2,7 @@ package io.concordat.protocol;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Hash;
+import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
@@ -95,6 +96,27 @@ public interface Protocol {
     default String stall() {
         return "";
     }
+
+    /** A quorum has had the fingerprints of this replica at {@code index}. Until the first call, all count as equal. */
+    default void stateConfirmedAt(long index) {}
+
+    /** How many undecided proposals a leader may have, because they merely travel. Called between steps. */
+    default void overlap(int proposals) {}
+
+    /** What a leader with this member's load would put into one batch at most. Called before each tick. */
+    default void fullBatch(long commands, long bytes) {}
+
+    /** From now on {@code bytes} replaces {@code Limits.entryCacheBytes}, because groups were added or removed. */
+    default void resizeCache(int bytes) {}
+
+    /**
+     * One of the next steps should delete the entries that the last compaction has kept, and that no member needs any
+     * more. A group with little traffic would otherwise keep them until its next snapshot.
+     *
+     * @param earlier a snapshot before the one from which the protocol has started. The log may begin there too.
+     *     {@link LogTail#EMPTY} for none
+     */
+    default void trimLog(LogTail earlier) {}
 
     /** A learner needs the entries after {@code index}. Compaction should keep them, within its bound in bytes. */
     default void keepLogAfter(long index) {}

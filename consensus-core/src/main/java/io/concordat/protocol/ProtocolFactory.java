@@ -154,7 +154,8 @@ public interface ProtocolFactory {
             Predicate<Bundle> client,
             boolean signedBundles,
             Membership members,
-            Settings settings) {}
+            Settings settings,
+            EpochTerms epoch) {}
 
     /** How a client gets a reliable result, and which members accept its bundles. */
     enum ReplyRule {

@@ -1,7 +1,6 @@
 package io.concordat.protocol;
 
 import io.concordat.batch.GroupContext;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
@@ -28,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param ownMessages every {@link RecordKind#OWN_MESSAGE} record, ascending, then the {@link RecordKind#BODY} records
  *     after {@link ProtocolFactory#bodiesAfter}.
  *     Beyond an eighth of the entry cache, bodies that equal a log entry after the snapshot are left out
+ * @param firstLeader after a handover, the member that should lead first. It is 0 after a restart, when an earlier
+ *     incarnation may have taken part in this epoch
  */
 public record ProtocolStart(
         int self,
@@ -46,7 +47,10 @@ public record ProtocolStart(
         Limits limits,
         RandomSource random,
         @Nullable Signer signer,
-        List<RecordOp.Put> ownMessages) {
+        List<RecordOp.Put> ownMessages,
+        EpochTerms epoch,
+        int firstLeader,
+        PeerAccounts accounts) {
 
     /** The configuration in force at the end of the log. */
     public Membership members() {
@@ -60,25 +64,7 @@ public record ProtocolStart(
 
     /** The first entry of the epoch. It holds the configuration, is equal at all members, and needs no agreement. */
     public long firstIndex() {
-        return firstIndex(settings);
-    }
-
-    /** As {@link #firstIndex()}, from the settings of a start or of a {@link ProtocolFactory.SignatureContext}. */
-    public static long firstIndex(Settings settings) {
-        return EpochSettings.decode(settings).firstIndex();
-    }
-
-    /**
-     * After a handover, the member that should lead first. It is 0 after a restart, when an earlier incarnation may
-     * have taken part in this epoch.
-     */
-    public int firstLeader() {
-        return EpochSettings.decode(settings).firstLeader();
-    }
-
-    /** {@code agreed} with the values of {@link #firstIndex} and {@link #firstLeader}. */
-    public static Settings ofEpoch(Settings agreed, long firstIndex, int firstLeader) {
-        return EpochSettings.encode(EpochSettings.decode(agreed).beginningAt(firstIndex, firstLeader), agreed);
+        return epoch.firstIndex();
     }
 
     /** Entries from {@code firstIndex} up to the next run have this term. */

@@ -2,17 +2,21 @@ package io.concordat.engine;
 
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier;
+import io.concordat.engine.internal.execution.usage.NodeUsage;
 import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.transport.Transport;
+import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +32,7 @@ public record HostSetup(
         Bytes cluster,
         Membership genesis,
         boolean signing,
-        Settings settings,
+        EpochStart epoch,
         Limits limits,
         ProtocolFactory protocol,
         List<HostedGroup> groups,
@@ -38,6 +42,9 @@ public record HostSetup(
         Signer signer,
         Verifier verifier,
         NodeFacts facts) {
+    public Settings settings() {
+        return epoch.settings();
+    }
 
     /**
      * One group to host; {@code id} is its number on the wire, 0 for "main" of a cluster made by init.
@@ -59,6 +66,8 @@ public record HostSetup(
 
     /** Facts about the process, for status requests. */
     public interface NodeFacts {
+        int MOST_QUERIES = 32;
+
         /** CPU seconds this process has used. */
         double cpuSeconds();
 
@@ -75,6 +84,21 @@ public record HostSetup(
         /** The part of the node's heap that no limit claims. */
         default long spareHeapBytes() {
             return 0;
+        }
+
+        /** How many queries the node's readers run at once. */
+        default int queriesAtOnce() {
+            return MOST_QUERIES;
+        }
+
+        /** The state of the certificates from an authority, if the node has any. Never blocks. */
+        default Optional<CertificateStatus> certificates() {
+            return Optional.empty();
+        }
+
+        /** The object in which the engine records the usage. Asked once. */
+        default NodeUsage usage() {
+            return new NodeUsage();
         }
 
         /** Called once when storage or an invariant has failed; the node must stop. May be called on any thread. */

@@ -65,7 +65,7 @@ final class Agreement {
     private long offered;
     /** The last executed slot when the proposals were last charged; -1 if they have changed since. */
     private long chargedAt = -1;
-    /** See {@link io.concordat.batch.internal.OverlapsProposals}. */
+    /** See {@link io.concordat.protocol.Protocol#overlap}. */
     private int overlap;
 
     Agreement(PbftCore core, SlotExecution execution, PeerContact contact) {
@@ -577,7 +577,7 @@ final class Agreement {
     void received(int sender, Fetch message) {
         Slot slot = core.slots.find(message.index());
         Batch batch = slot == null ? null : slot.body(message.digest());
-        if (batch != null && core.answersTo(sender).take(batch.size(), core.now())) {
+        if (batch != null && core.accounts.takeAnswer(sender, batch.size(), core.now())) {
             core.out.send(sender, new Body(batch, message.digest()));
         } else if (batch == null && slot != null && slot.has(message.digest())) {
             execution.batches.serve(sender, message.index());

@@ -70,7 +70,7 @@ final class ExecutedBatches {
     /** Reads a released batch for {@code member}. A request that is dropped here is repeated. */
     void serve(int member, long index) {
         if (reading.getOrDefault(member, 0) < READS_PER_MEMBER
-                && core.answersTo(member).take(core.limits.batchBytes(), core.now())) {
+                && core.accounts.takeAnswer(member, core.limits.batchBytes(), core.now())) {
             reading.merge(member, 1, Integer::sum);
             // The other readers of the log use positive tokens.
             core.out.add(new Effect.ReadLog(-member, index, index, core.config.readBytes()));
@@ -84,10 +84,10 @@ final class ExecutedBatches {
         }
         int member = (int) -token;
         reading.merge(member, -1, Integer::sum);
-        core.answersTo(member)
-                .correct(
-                        core.limits.batchBytes(),
-                        entries.stream().mapToLong(LogEntry::size).sum());
+        core.accounts.correctAnswer(
+                member,
+                core.limits.batchBytes(),
+                entries.stream().mapToLong(LogEntry::size).sum());
         for (LogEntry entry : entries) {
             core.out.send(member, new Body(entry.batch(), entry.batch().digest(core.context)));
         }

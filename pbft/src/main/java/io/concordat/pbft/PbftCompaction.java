@@ -10,7 +10,6 @@ import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark;
-import io.concordat.runtime.internal.TrimsLog;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +102,7 @@ final class PbftCompaction {
         return mark.index();
     }
 
-    /** See {@link TrimsLog#trimLog}. */
+    /** See {@link io.concordat.protocol.Protocol#trimLog}. */
     void trimSoon(LogTail earlier) {
         trimming = earlier;
     }
@@ -113,7 +112,7 @@ final class PbftCompaction {
         trimming = null;
         if (earlier != null && marked != null && proof != null) {
             long needed = neededAfter.getAsLong();
-            LogTail next = TrimsLog.beginning(retention.choose(boundary, needed, appended), earlier, needed);
+            LogTail next = retention.trimmed(boundary, needed, appended, earlier);
             if (next.index() > boundary.index()) {
                 compact(next, marked, proof);
             }

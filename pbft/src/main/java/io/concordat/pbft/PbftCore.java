@@ -10,10 +10,10 @@ import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.Effect;
+import io.concordat.protocol.PeerAccounts;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.StepOutput;
 import io.concordat.runtime.Invariant;
-import io.concordat.runtime.internal.Allowance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -43,6 +43,7 @@ final class PbftCore {
     final TimeBounds time;
     final DateBounds dates;
     final SlotWindow slots;
+    final PeerAccounts accounts;
     final PeerCharges charges;
     final DiskReserve reserve;
     final DecidedBundles decided = new DecidedBundles();
@@ -60,8 +61,8 @@ final class PbftCore {
         }
         this.self = start.self();
         this.context = start.context();
-        this.quorums = Quorums.of(start.members(), context, start.settings());
-        this.config = PbftConfig.of(start.settings(), start.limits());
+        this.quorums = Quorums.of(start.members(), start.epoch().leaderOrder());
+        this.config = PbftConfig.of(start.settings(), start.limits(), start.epoch());
         this.limits = start.limits();
         this.cacheBytes = limits.entryCacheBytes();
         this.guard = new SigningGuard(signer, context, self);
@@ -69,10 +70,12 @@ final class PbftCore {
                 new StepOutput(quorums.members().stream().filter(m -> m != self).toList(), start.nextIoSeq());
         this.view = new CurrentView(quorums, self, start.hardState().term(), PbftRecords.viewHadBegun(start));
         this.time = new TimeBounds(start.lastProposedNanos(), quorums.quorum(), config.idleBeatNanos());
-        this.dates = new DateBounds(DateTolerance.millis(start.settings()));
+        this.dates = new DateBounds(
+                DateTolerance.millis(start.settings(), start.epoch().revision()));
         this.startedWithDecisions = start.tail().index() > 1;
         this.slots = new SlotWindow(config.window(), config.firstIndex());
-        this.charges = new PeerCharges(self, slots, limits);
+        this.accounts = start.accounts();
+        this.charges = new PeerCharges(self, slots, accounts);
         this.reserve = new DiskReserve(quorums.size());
 
         config.requireFrames(quorums, limits);
@@ -126,11 +129,6 @@ final class PbftCore {
         }
         out.add(new Effect.Dropped(sender, error));
         return true;
-    }
-
-    /** See {@link io.concordat.runtime.internal.PeerAccount#answers}. */
-    Allowance answersTo(int member) {
-        return charges.answersTo(member);
     }
 
     /** Whether {@code member} has signed two contradicting statements since this replica started. */

@@ -6,6 +6,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
@@ -43,13 +44,8 @@ final class PbftProofs implements ProofRules {
     }
 
     @Override
-    public Audit examine(ProofContext proofContext, int self, LogTail boundary) {
-        return examine(proofContext, self, boundary, Settings.NONE);
-    }
-
-    @Override
-    public Audit examine(ProofContext proofContext, int self, LogTail boundary, Settings epoch) {
-        return new RecordAudit(proofContext, self, boundary, epoch);
+    public Audit examine(ProofContext proofContext, int self, LogTail boundary, List<Integer> leaderOrder) {
+        return new RecordAudit(proofContext, self, boundary, leaderOrder);
     }
 
     @Override
@@ -154,7 +150,9 @@ final class PbftProofs implements ProofRules {
                 client -> true,
                 true,
                 proofContext.members(),
-                Settings.NONE));
+                Settings.NONE,
+                EpochStart.PLAIN.terms(
+                        proofContext.members(), proofContext.context().group(), 1)));
     }
 
     /**
@@ -173,11 +171,11 @@ final class PbftProofs implements ProofRules {
         private @Nullable CheckpointCertificate stable;
         private @Nullable CheckpointCertificate marked;
 
-        RecordAudit(ProofContext proofContext, int self, LogTail boundary, Settings epoch) {
+        RecordAudit(ProofContext proofContext, int self, LogTail boundary, List<Integer> leaderOrder) {
             this.proofContext = proofContext;
             this.self = self;
             this.boundary = boundary;
-            this.quorums = Quorums.of(proofContext.members(), proofContext.context(), epoch);
+            this.quorums = Quorums.of(proofContext.members(), leaderOrder);
             this.checks = PbftProofs.checks(proofContext);
         }
 

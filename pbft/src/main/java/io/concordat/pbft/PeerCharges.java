@@ -1,21 +1,20 @@
 package io.concordat.pbft;
 
 import io.concordat.batch.Batch;
-import io.concordat.config.Limits;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.SlotWindow.Slot;
-import io.concordat.runtime.internal.Allowance;
-import io.concordat.runtime.internal.PeerAccount;
-import io.concordat.runtime.internal.PeerMemory;
+import io.concordat.protocol.PeerAccounts;
+import io.concordat.protocol.PeerAccounts.Use;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
+import java.util.TreeSet;
 
 /**
- * What this replica charges to the {@linkplain PeerAccount accounts} of its peers. A Byzantine primary can send large
+ * What this replica charges to the {@linkplain PeerAccounts accounts} of its peers. A Byzantine primary can send large
  * proposals that are never decided, in every group that it leads. So a proposal counts against its signer until its
  * slot is executed, even after a view change.
  *
@@ -24,44 +23,26 @@ import java.util.function.IntFunction;
 final class PeerCharges {
     private final int self;
     private final SlotWindow slots;
-    private final SortedMap<Integer, Charged> peers = new TreeMap<>();
-    private IntFunction<PeerAccount> accounts;
+    private final PeerAccounts accounts;
+    /** The peers that have been charged. */
+    private final SortedSet<Integer> peers = new TreeSet<>();
 
-    private record Charged(Allowance answers, PeerMemory.Part early, PeerMemory.Part accepted) {}
-
-    PeerCharges(int self, SlotWindow slots, Limits limits) {
+    PeerCharges(int self, SlotWindow slots, PeerAccounts accounts) {
         this.self = self;
         this.slots = slots;
-        this.accounts = peer -> new PeerAccount(limits, 1);
-    }
-
-    void chargeTo(IntFunction<PeerAccount> ofNode) {
-        release();
-        accounts = ofNode;
-    }
-
-    void release() {
-        for (Charged peer : peers.values()) {
-            peer.early().set(0);
-            peer.accepted().set(0);
-        }
-        peers.clear();
-    }
-
-    Allowance answersTo(int member) {
-        return of(member).answers();
+        this.accounts = accounts;
     }
 
     /** Charges a proposal that is about to be accepted. Returns false if its primary has too many open ones. */
     boolean admit(PrePrepare proposal) {
-        return of(proposal.statement().signer()).accepted().take(weight(proposal.batch()));
+        return take(proposal, Use.ACCEPTED);
     }
 
     /** Counts the accepted proposals above {@code executed}. */
     void countAccepted(long executed) {
         List<Slot> open = slots.above(executed, Integer.MAX_VALUE);
         SortedMap<Integer, Long> bytes = new TreeMap<>();
-        peers.keySet().forEach(peer -> bytes.put(peer, 0L));
+        peers.forEach(peer -> bytes.put(peer, 0L));
         for (Slot slot : open) {
             Statement proposal = slot.proposal();
             Batch batch = proposal == null ? null : slot.body(proposal.digest());
@@ -69,13 +50,14 @@ final class PeerCharges {
                 bytes.merge(proposal.signer(), weight(batch), Long::sum);
             }
         }
-        bytes.forEach((peer, sum) -> of(peer).accepted().set(sum));
+        peers.addAll(bytes.keySet());
+        bytes.forEach((peer, sum) -> accounts.set(peer, Use.ACCEPTED, sum));
     }
 
     /** Counts the proposals that wait for their turn, in their order, and removes those that do not fit. */
     void trimEarly(Collection<PrePrepare> early) {
-        peers.values().forEach(peer -> peer.early().set(0));
-        early.removeIf(each -> !of(each.statement().signer()).early().take(weight(each.batch())));
+        peers.forEach(peer -> accounts.set(peer, Use.EARLY, 0));
+        early.removeIf(each -> !take(each, Use.EARLY));
     }
 
     /** Unlike the proposer, a backup holds the bytes only once. */
@@ -83,10 +65,8 @@ final class PeerCharges {
         return Math.max(batch.size(), batch.heapBytes() - batch.size());
     }
 
-    private Charged of(int member) {
-        return peers.computeIfAbsent(member, same -> {
-            PeerAccount account = accounts.apply(member);
-            return new Charged(account.answers, account.early.newPart(), account.proposals.newPart());
-        });
+    private boolean take(PrePrepare proposal, Use use) {
+        peers.add(proposal.statement().signer());
+        return accounts.take(proposal.statement().signer(), use, weight(proposal.batch()));
     }
 }

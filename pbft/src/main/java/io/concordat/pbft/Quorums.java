@@ -1,10 +1,8 @@
 package io.concordat.pbft;
 
-import io.concordat.batch.GroupContext;
 import io.concordat.change.internal.LeaderOrder;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
-import io.concordat.config.Settings;
 import io.concordat.config.internal.FaultModel;
 import java.util.List;
 
@@ -18,9 +16,9 @@ record Quorums(List<Integer> members, List<Integer> primaries) {
         primaries = List.copyOf(primaries);
     }
 
-    /** {@code epoch}: the settings with which the group runs in the epoch of {@code membership}. */
-    static Quorums of(Membership membership, GroupContext context, Settings epoch) {
-        return new Quorums(of(membership).members(), LeaderOrder.of(membership, context.group(), epoch));
+    /** {@code primaries}: the members, in the order of their views. */
+    static Quorums of(Membership membership, List<Integer> primaries) {
+        return new Quorums(of(membership).members(), primaries);
     }
 
     /** Without primaries, for certificates that name none: those of decisions and checkpoints. */

@@ -128,7 +128,7 @@ final class Retransmission {
                     && batch != null
                     && proposal.signer() == core.self
                     && slot.preparesFor(proposal).stream().noneMatch(prepare -> prepare.signer() == to)
-                    && core.answersTo(to).take(batch.size(), core.now())) {
+                    && core.accounts.takeAnswer(to, batch.size(), core.now())) {
                 core.out.sendAfterSync(to, new PrePrepare(proposal, batch));
             }
             if (votes || withheld) {

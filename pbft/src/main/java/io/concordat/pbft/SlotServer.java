@@ -93,7 +93,7 @@ final class SlotServer {
             if (stream.due(core.now())
                     && stream.next() > compaction.boundary()
                     && stream.next() <= execution.durable()
-                    && core.answersTo(each.getKey()).left(core.now()) > RESERVED_BYTES) {
+                    && core.accounts.answerBytesLeft(each.getKey(), core.now()) > RESERVED_BYTES) {
                 read(each.getKey(), stream);
                 return;
             }
@@ -102,7 +102,7 @@ final class SlotServer {
 
     private void read(int to, SlotStream stream) {
         // In advance, or all groups could begin to read before the first one is charged.
-        core.answersTo(to).use(MAX_BYTES);
+        core.accounts.correctAnswer(to, 0, MAX_BYTES);
         streams.remove(to);
         streams.put(to, stream);
         reading = new Read(to, stream);
@@ -135,7 +135,7 @@ final class SlotServer {
             return;
         }
         reading = null;
-        core.answersTo(under.to).correct(MAX_BYTES, bytesOf(entries, certificates));
+        core.accounts.correctAnswer(under.to, MAX_BYTES, bytesOf(entries, certificates));
         int both = 0;
         while (both < Math.min(entries.size(), certificates.size())
                 && entries.get(both).index() == certificates.get(both).key().index()) {

@@ -11,7 +11,7 @@ import java.util.Deque;
  * megabyte a trip. So <b>answers overlap by what the link has carried in a trip, and a margin.</b> While the link has
  * room, the margin doubles the rate with each trip. When it is full, only the margin waits in its queue.
  *
- * <p>A replica that lies about its progress can only change its own pace, within {@link PbftCore#answersTo}. Pure.
+ * <p>A replica that lies about its progress can only change its own pace, within its account. Pure.
  */
 final class SlotStream {
     private static final int MOST_ANSWERS = 64;

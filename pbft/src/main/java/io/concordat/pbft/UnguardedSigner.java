@@ -38,7 +38,7 @@ public final class UnguardedSigner {
         }
         this.signer = key;
         this.context = start.context();
-        this.quorums = Quorums.of(start.members(), start.context(), start.settings());
+        this.quorums = Quorums.of(start.members(), start.epoch().leaderOrder());
         this.self = start.self();
     }
 
@@ -121,6 +121,9 @@ public final class UnguardedSigner {
                 start.signer(),
                 start.ownMessages().stream()
                         .filter(r -> r.key().index() == PbftRecords.STABLE)
-                        .toList());
+                        .toList(),
+                start.epoch(),
+                start.firstLeader(),
+                start.accounts());
     }
 }

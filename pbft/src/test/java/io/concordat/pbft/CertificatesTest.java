@@ -6,7 +6,6 @@ import static io.concordat.pbft.TestSignatures.FOUR;
 import static io.concordat.pbft.TestSignatures.signed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.config.Settings;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.CommitCertificate;
 import io.concordat.pbft.Certificates.Phase;
@@ -14,6 +13,7 @@ import io.concordat.pbft.Certificates.PreparedCertificate;
 import io.concordat.pbft.Certificates.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,7 +26,8 @@ class CertificatesTest {
     @ParameterizedTest
     @CsvSource({"1,0,1,1", "4,1,3,2", "7,2,5,3", "10,3,7,4", "5,1,4,2", "6,1,4,2"})
     void quorumsShareACorrectMember(int n, int faults, int quorum, int oneCorrect) {
-        Quorums quorums = Quorums.of(TestSignatures.members(n), TestSignatures.CONTEXT, Settings.NONE);
+        Quorums quorums = Quorums.of(
+                TestSignatures.members(n), IntStream.rangeClosed(1, n).boxed().toList());
         assertThat(quorums.faults()).isEqualTo(faults);
         assertThat(quorums.quorum()).isEqualTo(quorum);
         assertThat(quorums.oneCorrect()).isEqualTo(oneCorrect);
@@ -36,7 +37,8 @@ class CertificatesTest {
 
     @Test
     void P40_primariesGoRoundInAnyView() {
-        Quorums seven = Quorums.of(TestSignatures.members(7), TestSignatures.CONTEXT, Settings.NONE);
+        Quorums seven = Quorums.of(
+                TestSignatures.members(7), IntStream.rangeClosed(1, 7).boxed().toList());
         for (long view : new long[] {0, 6, 7, 1L << 31, 1L << 40, Statement.MAX}) {
             assertThat(seven.primary(view)).as("view %d", view).isEqualTo(1 + (int) (view % 7));
             assertThat(seven.primary(view + 1)).as("view %d", view + 1).isEqualTo(1 + (int) ((view + 1) % 7));
@@ -46,7 +48,8 @@ class CertificatesTest {
     @ParameterizedTest
     @ValueSource(ints = {4, 7})
     void aQuorumOfAcceptancesIsAProof(int n) {
-        Quorums quorums = Quorums.of(TestSignatures.members(n), TestSignatures.CONTEXT, Settings.NONE);
+        Quorums quorums = Quorums.of(
+                TestSignatures.members(n), IntStream.rangeClosed(1, n).boxed().toList());
         assertThat(Certificates.validate(TestSignatures.prepared(3, 7, A, quorums), quorums))
                 .isNull();
         assertThat(Certificates.validate(TestSignatures.committed(3, 7, A, quorums), quorums))

@@ -13,6 +13,7 @@ import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier.BadSignatureException;
@@ -248,7 +249,8 @@ class PbftCodecTest {
                 key -> false,
                 true,
                 TestSignatures.members(4),
-                Settings.NONE);
+                Settings.NONE,
+                EpochStart.PLAIN.terms(TestSignatures.members(4), 0, 1));
         PbftCodec codec = new PbftCodec(new SignatureChecks(revoked));
         for (PbftMessage message : all()) {
             if (message instanceof PrePrepare || message instanceof Forward) {

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** Records of correct replicas are valid under their keys, and changed ones are not. */
 class PbftProofsTest {
+    private static final List<Integer> PRIMARIES = List.of(1, 2, 3, 4);
     private static final ProofContext PROOF_CONTEXT =
             new ProofContext(CONTEXT, TestSignatures.members(4), TestSignatures.verifier(), Limits.DEFAULTS);
     private static final PbftProofs PROOFS = new PbftProofs();
@@ -59,7 +60,7 @@ class PbftProofsTest {
     }
 
     private static @Nullable String firstError(TestMember member, ProofContext proofContext) {
-        Audit examination = PROOFS.examine(proofContext, member.node, LogTail.EMPTY);
+        Audit examination = PROOFS.examine(proofContext, member.node, LogTail.EMPTY, PRIMARIES);
         for (RecordOp.Put record : member.records()) {
             String error = examination.record(record);
             if (error != null) {
@@ -105,14 +106,15 @@ class PbftProofsTest {
         for (RecordOp.Put record : member.records()) {
             for (int i = 0; i < 40; i++) {
                 RecordOp.Put changed = changed(record, random);
-                assertThat(PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY).record(changed))
+                assertThat(PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY, PRIMARIES)
+                                .record(changed))
                         .as("%s", changed)
                         .isNotNull();
             }
         }
         LogEntry entry = member.entries().get(5);
         RecordOp.Put certificate = Objects.requireNonNull(member.certificate(entry.index()));
-        Audit examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
+        Audit examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY, PRIMARIES);
         for (int at = 0; at < certificate.payload().length(); at++) {
             assertThat(examination.entry(entry, changed(certificate, at, 1 << (at % 8))))
                     .isNotNull();
@@ -133,7 +135,7 @@ class PbftProofsTest {
     void anEntryNeedsTheCertificateOfItsOwnBatchAtItsOwnIndex() {
         TestMember member = busy().member(3);
         LogEntry entry = member.entries().get(5);
-        Audit examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
+        Audit examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY, PRIMARIES);
         assertThat(examination.entry(entry, null)).contains("nothing proves");
         assertThat(examination.entry(entry, member.certificate(entry.index() + 1)))
                 .contains("slot 7");
@@ -166,7 +168,7 @@ class PbftProofsTest {
         LogEntry sixty4 = busy().member(3).entries().get(63);
         assertThat(sixty4.index()).isEqualTo(64);
 
-        Audit examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
+        Audit examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY, PRIMARIES);
         assertThat(examination.record(record)).isNull();
         assertThat(examination.entry(
                         sixty4,
@@ -176,14 +178,14 @@ class PbftProofsTest {
         assertThat(examination.end(new LogTail(0, 63, A))).contains("a checkpoint at 64");
         assertThat(examination.end(new LogTail(0, 64, A))).isNull();
 
-        Audit later = PROOFS.examine(PROOF_CONTEXT, 3, new LogTail(0, 64, B));
+        Audit later = PROOFS.examine(PROOF_CONTEXT, 3, new LogTail(0, 64, B), PRIMARIES);
         assertThat(later.record(record)).isNull();
         assertThat(later.end(new LogTail(0, 70, B))).contains("another history");
     }
 
     @Test
     void aSnapshotIsWhatAQuorumHasSignedInPositionStateAndSize() {
-        Audit examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
+        Audit examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY, PRIMARIES);
         assertThat(examination.snapshot(snapshot(64, A, B, 100))).contains("nothing proves");
         assertThat(examination.record(PbftRecords.marked(TestSignatures.checkpoint(64, FOUR))))
                 .isNull();
@@ -222,7 +224,7 @@ class PbftProofsTest {
     void aRecordOfAnotherMemberIsRejected() {
         TestMember member = busy().member(3);
         assertThat(member.records().stream()
-                        .map(PROOFS.examine(PROOF_CONTEXT, 4, LogTail.EMPTY)::record)
+                        .map(PROOFS.examine(PROOF_CONTEXT, 4, LogTail.EMPTY, PRIMARIES)::record)
                         .filter(Objects::nonNull))
                 .isNotEmpty();
     }
@@ -316,7 +318,8 @@ class PbftProofsTest {
             RecordKind kind = random.nextInt(3) == 0 ? RecordKind.EVIDENCE : RecordKind.OWN_MESSAGE;
             RecordKey key = new RecordKey(kind, random.nextInt(300));
             RecordOp.Put rubbish = new RecordOp.Put(key, 0, Hash.ZERO, cut);
-            assertThat(PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY).record(rubbish))
+            assertThat(PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY, PRIMARIES)
+                            .record(rubbish))
                     .as("%s", rubbish)
                     .isNotNull();
             assertThat(PROOFS.validate(PROOF_CONTEXT, 5, A, cut)).as("%s", cut).isNotNull();

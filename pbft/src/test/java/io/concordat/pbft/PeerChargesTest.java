@@ -36,7 +36,7 @@ class PeerChargesTest {
 
     private TestGroup newGroup() {
         TestGroup group = new TestGroup(4);
-        group.member(2).protocol.chargeTo(this::account);
+        group.member(2).shared = this::account;
         group.settle();
         return group;
     }
@@ -107,7 +107,7 @@ class PeerChargesTest {
         groups.forEach(this::leaveUndecided);
         assertThat(account(1).heldBytes()).isGreaterThan(BOUND);
 
-        groups.forEach(group -> group.member(2).protocol.releaseCharges());
+        groups.forEach(group -> group.member(2).accounts.release());
 
         assertThat(account(1).heldBytes()).isZero();
     }

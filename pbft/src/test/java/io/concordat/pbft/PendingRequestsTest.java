@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
-import io.concordat.batch.internal.Work;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -278,7 +277,7 @@ class PendingRequestsTest {
     @Test
     void aRoundHasOneBatchOfAKeyWhoseSessionsTakeTurns() {
         group.pass(600);
-        group.member(2).protocol.fullBatch(new Work(3, Long.MAX_VALUE));
+        group.member(2).protocol.fullBatch(3, Long.MAX_VALUE);
         for (int number = 1; number <= 10; number++) {
             group.member(2).step(new Event.BundlePending(command(1, number, 0)));
         }
@@ -291,7 +290,7 @@ class PendingRequestsTest {
     @Test
     void requestsAboveTheLimitOfARoundAreWatchedOneByOneAndInTurns() {
         group.pass(600);
-        group.member(2).protocol.fullBatch(new Work(1, 1));
+        group.member(2).protocol.fullBatch(1, 1);
         List.of(command(1, 1, 0), command(1, 2, 0), command(2, 77, 0))
                 .forEach(bundle -> group.member(2).step(new Event.BundlePending(bundle)));
         group.pass(2_000);

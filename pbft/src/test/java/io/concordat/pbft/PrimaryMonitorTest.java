@@ -2,14 +2,13 @@ package io.concordat.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.change.internal.EpochSettings;
-import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.pbft.PrimaryMonitor.Awaited;
 import io.concordat.pbft.PrimaryMonitor.Observation;
 import io.concordat.pbft.PrimaryMonitor.Standing;
+import io.concordat.protocol.EpochTerms;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +18,8 @@ import org.junit.jupiter.api.Test;
 class PrimaryMonitorTest {
     private static final long MILLI = 1_000_000;
 
-    private final PrimaryMonitor monitor = new PrimaryMonitor(PbftConfig.of(
-            EpochSettings.encode(EpochStart.PLAIN.withRevision(Revisions.NEWEST), Settings.NONE), Limits.DEFAULTS));
+    private final PrimaryMonitor monitor = new PrimaryMonitor(
+            PbftConfig.of(Settings.NONE, Limits.DEFAULTS, new EpochTerms(Revisions.NEWEST, 1, List.of())));
     private long now = -5_000;
     private long view;
     private long round;

@@ -6,7 +6,6 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
@@ -18,6 +17,7 @@ import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.PbftCodec.SignatureChecks;
 import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Effect;
+import io.concordat.protocol.EpochTerms;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.ProtocolFactory.SignatureContext;
@@ -171,7 +171,12 @@ final class TestGroup {
                 key -> true,
                 signedBundles,
                 TestSignatures.members(size),
-                EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE))));
+                Settings.NONE,
+                EpochStart.PLAIN.withRevision(revision).terms(TestSignatures.members(size), context.group(), 1))));
+    }
+
+    EpochTerms terms() {
+        return EpochStart.PLAIN.withRevision(revision).terms(members, TestSignatures.CONTEXT.group(), 1);
     }
 
     /** Time passes in ticks, each with all that it causes. */

@@ -6,12 +6,10 @@ import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
-import io.concordat.batch.internal.AdmittedForward;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.protocol.Effect;
@@ -27,8 +25,10 @@ import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.ConfigurationAt;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.SnapshotMark;
+import io.concordat.protocol.internal.GroupAccounts;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.internal.ChecksDates.Dates;
+import io.concordat.runtime.internal.PeerAccount;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -36,6 +36,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,10 @@ final class TestMember {
     /** Its wall clock, which stands still. */
     long wallMillis = DATE;
     /** What its node has read of the voters' clocks. */
+    GroupAccounts accounts;
+    /** The accounts of a node with further groups, for the peers that have not been charged yet. */
+    IntFunction<PeerAccount> shared;
+
     Supplier<Dates> dates = () -> Dates.exactly(wallMillis);
 
     Settings settings = Settings.NONE;
@@ -123,6 +128,7 @@ final class TestMember {
         if (from != null) {
             applied.addAll(snapshots.state(from.snapshot().id()));
         }
+        accounts = new GroupAccounts(peer -> shared == null ? new PeerAccount(limits, 1) : shared.apply(peer));
         protocol = new PbftProtocol(new ProtocolStart(
                 node,
                 TestSignatures.CONTEXT,
@@ -139,11 +145,14 @@ final class TestMember {
                         .orElse(0),
                 node,
                 nextSeq,
-                EpochSettings.encode(EpochSettings.decode(settings).withRevision(group.revision), settings),
+                settings,
                 limits,
                 new Dice(),
                 TestSignatures.signer(node),
-                ownMessages()));
+                ownMessages(),
+                group.terms(),
+                0,
+                accounts));
         durable = nextSeq - 1;
         step(new Event.Tick());
     }
@@ -214,10 +223,10 @@ final class TestMember {
             unsynced.addLast(write.write());
             writes.add(write.write());
             nextSeq = write.write().ioSeq() + 1;
+        } else if (effect instanceof Effect.Forwarded forward) {
+            forwards.put(forward.bundle().digest(), forward.bundle());
         } else if (effect instanceof Effect.Send send) {
-            if (send.message() instanceof AdmittedForward forward) {
-                forwards.put(forward.bundle().digest(), forward.bundle());
-            } else if (send.afterSeq() > durable) {
+            if (send.afterSeq() > durable) {
                 held.add(send);
             } else {
                 group.fly(node, send);
@@ -232,7 +241,7 @@ final class TestMember {
             // The state is what was executed: its root is the chain's.
             Runnable hash = () -> {
                 Hash reported = rotten ? TestSignatures.B : TestSnapshots.root(executed.get(root.index()));
-                step(new Event.RootRead(root.index(), reported, TestSnapshots.BYTES));
+                step(new Event.RootRead(root.index(), reported, TestSnapshots.BYTES, true));
             };
             if (unfinishedHashes == null) {
                 group.later(hash);

@@ -9,7 +9,6 @@ import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.protocol.StepOutput;
 import io.concordat.runtime.Invariant;
 import io.concordat.runtime.internal.LargeStates;
-import io.concordat.runtime.internal.TrimsLog;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +67,7 @@ final class RaftSnapshots {
         out.add(new Effect.Compact(boundary.index()));
     }
 
-    /** See {@link TrimsLog#trimLog}. */
+    /** See {@link io.concordat.protocol.Protocol#trimLog}. */
     void trimSoon(LogTail earlier) {
         trimming = earlier;
     }
@@ -86,7 +85,7 @@ final class RaftSnapshots {
             return;
         }
         long needed = Math.min(neededAfter, keptAfter);
-        LogTail to = TrimsLog.beginning(retention.choose(log.boundary(), needed, log.appendedBytes()), earlier, needed);
+        LogTail to = retention.trimmed(log.boundary(), needed, log.appendedBytes(), earlier);
         if (to.index() > log.boundary().index()) {
             log.compact(to, mark);
             out.add(new Effect.Compact(to.index()));

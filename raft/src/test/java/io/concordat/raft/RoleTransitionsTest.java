@@ -3,7 +3,10 @@ package io.concordat.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.change.internal.Revisions;
+import io.concordat.config.Limits;
 import io.concordat.protocol.Effect;
+import io.concordat.protocol.EpochTerms;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.LogWrite.LogTail;
@@ -11,6 +14,7 @@ import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.StepOutput;
+import io.concordat.protocol.internal.GroupAccounts;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -117,6 +121,9 @@ class RoleTransitionsTest {
                 cluster.limits,
                 new SeededRandom(1),
                 null,
-                List.of());
+                List.of(),
+                new EpochTerms(Revisions.OLDEST, 1, List.of()),
+                0,
+                GroupAccounts.alone(Limits.DEFAULTS));
     }
 }

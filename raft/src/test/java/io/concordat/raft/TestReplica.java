@@ -3,7 +3,10 @@ package io.concordat.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.LogEntry;
+import io.concordat.change.internal.Revisions;
+import io.concordat.config.Limits;
 import io.concordat.protocol.Effect;
+import io.concordat.protocol.EpochTerms;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.Protocol.Role;
@@ -11,6 +14,7 @@ import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.protocol.internal.GroupAccounts;
 import io.concordat.raft.RaftFactory.RaftPromises;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -84,7 +88,10 @@ final class TestReplica {
                 cluster.limits,
                 cluster.random.split(),
                 null,
-                List.of()));
+                List.of(),
+                new EpochTerms(Revisions.OLDEST, 1, List.of()),
+                0,
+                GroupAccounts.alone(Limits.DEFAULTS)));
     }
 
     void crash() {

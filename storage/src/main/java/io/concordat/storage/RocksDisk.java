@@ -4,7 +4,6 @@ import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.engine.internal.log.HistoryKeeper;
 import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.engine.internal.log.disk.KeyValueStore;
 import io.concordat.engine.internal.log.disk.SlotFile;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** A node's disk: the log in its {@link LogStore}, a small file of slots per group. Owns its directory. Thread-safe. */
-public final class RocksDisk implements Disk, HistoryKeeper {
+public final class RocksDisk implements Disk {
     private static final Logger LOG = Logs.of(RocksDisk.class);
 
     private final DataDirectory directory;

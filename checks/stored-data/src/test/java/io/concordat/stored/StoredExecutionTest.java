@@ -12,7 +12,6 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -68,7 +67,7 @@ class StoredExecutionTest {
     @ParameterizedTest
     @CsvSource({"0.3, 3", "0.4, 4", "0.5, 5", "0.6, 6", "0.6, 7", "0.6, 8", "0.6, 9"})
     void everyBatchOfAllServicesGivesTheStateOfItsRevision(String release, int revision) throws Exception {
-        Settings rules = EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE);
+        EpochStart rules = EpochStart.PLAIN.withRevision(revision);
         List<String> services = List.of("counter", "lock", "limiter", "etcd");
         GroupMachine machine = open(new MerkleState(), rules, services);
         for (Step step : steps(release)) {
@@ -110,7 +109,7 @@ class StoredExecutionTest {
         List<Step> steps = steps("0.2");
         GroupMachine old = open(new MerkleState());
         steps.subList(0, 300).forEach(step -> old.apply(step.entry()));
-        Settings upgraded = EpochSettings.encode(EpochStart.PLAIN.withRevision(3), Settings.NONE);
+        EpochStart upgraded = EpochStart.PLAIN.withRevision(3);
         GroupMachine steady = open(new MerkleState(old.keyed()), upgraded);
         GroupMachine restarted = open(new MerkleState(restored(old).keyed()), upgraded);
         assertThat(steady.freeze().root()).isEqualTo(steps.get(299).root());
@@ -133,7 +132,7 @@ class StoredExecutionTest {
                     .of(backup.configuration().groups().get(0))
                     .loadWhole();
         }
-        Settings rules = EpochSettings.encode(EpochStart.PLAIN.withRevision(6), Settings.NONE);
+        EpochStart rules = EpochStart.PLAIN.withRevision(6);
         GroupMachine machine = open(new MerkleState(saved.view()), rules, List.of("counter"));
         machine.apply(LogChain.append(Hash.ZERO, 0, Batch.of(saved.index() + 1, 0, 0, List.of()), CONTEXT));
 
@@ -159,7 +158,7 @@ class StoredExecutionTest {
     @ParameterizedTest
     @CsvSource({"3, true", "4, false", "5, false", "6, false", "7, false", "8, false", "9, false"})
     void aCommandWithLatinOneTextKeepsTheVerdictOfItsRevision(int revision, boolean executed) {
-        Settings rules = EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE);
+        EpochStart rules = EpochStart.PLAIN.withRevision(revision);
         GroupMachine machine = GroupMachine.empty(CONTEXT, LIMITS, rules, Orders::new);
         Bytes key = Bytes.wrap(new byte[32]);
         Bytes nonce = Bundle.nonce(0, 1);
@@ -178,14 +177,14 @@ class StoredExecutionTest {
     }
 
     private static GroupMachine open(MerkleState state) throws MalformedException {
-        return open(state, Settings.NONE);
+        return open(state, EpochStart.PLAIN);
     }
 
-    private static GroupMachine open(MerkleState state, Settings settings) throws MalformedException {
+    private static GroupMachine open(MerkleState state, EpochStart settings) throws MalformedException {
         return open(state, settings, List.of("counter", "lock"));
     }
 
-    private static GroupMachine open(MerkleState state, Settings settings, List<String> services)
+    private static GroupMachine open(MerkleState state, EpochStart settings, List<String> services)
             throws MalformedException {
         ServiceCatalog catalog = ServiceCatalog.onClassPath();
         return new GroupMachine(CONTEXT, LIMITS, settings, () -> catalog.mount(services, LIMITS), state);

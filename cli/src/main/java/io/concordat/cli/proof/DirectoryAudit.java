@@ -3,7 +3,7 @@ package io.concordat.cli.proof;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.TrustedEpochs;
 import io.concordat.cli.proof.Unproved.Part;
 import io.concordat.config.Settings;
@@ -118,7 +118,7 @@ final class DirectoryAudit {
                 Protocols.named(cluster.protocol()).proofs(),
                 new Ed25519Verifier(),
                 new LogAudit.Epochs(
-                        known.history(), firstGroups(), EpochSettings.of(first), protocol -> Protocols.named(protocol)
+                        known.history(), firstGroups(), EpochStart.of(first), protocol -> Protocols.named(protocol)
                                 .proofs()));
     }
 

@@ -4,8 +4,8 @@ import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
 import io.concordat.services.ServiceCatalog.CounterProvider;
@@ -31,7 +31,7 @@ public class ExecutionBenchmark {
 
     private final Work work = new Work();
     private final GroupMachine machine = GroupMachine.empty(
-            Work.CONTEXT, Limits.DEFAULTS, Settings.NONE, () -> new CounterProvider().create(Limits.DEFAULTS));
+            Work.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, () -> new CounterProvider().create(Limits.DEFAULTS));
     private final List<LogEntry> ahead = new ArrayList<>();
     private LogEntry last = LogChain.genesis(Work.CONTEXT, Work.GENESIS);
     private long number = 1;

@@ -15,11 +15,10 @@ public final class DateTolerance {
     private DateTolerance() {}
 
     /** The value with which a node runs, or {@link #OFF}. */
-    public static long millis(Settings settings) {
+    public static long millis(Settings settings, int revision) {
         Settings local = LocalOverrides.applied(settings);
         // Without the cluster's clock, a default would let wrong clocks stop a group.
-        boolean applies =
-                !local.text(KEY, "").isEmpty() || EpochSettings.decode(settings).revision() >= Revisions.CLUSTER_CLOCK;
+        boolean applies = !local.text(KEY, "").isEmpty() || revision >= Revisions.CLUSTER_CLOCK;
         return applies ? local.durationNanos(KEY, DEFAULT) / 1_000_000 : OFF;
     }
 }

@@ -3,7 +3,9 @@ package io.concordat.change.internal;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.config.Membership;
 import io.concordat.config.Settings;
+import io.concordat.protocol.EpochTerms;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -11,27 +13,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a group gets at the start of an epoch besides its members and agreed settings. {@link EpochSettings} carries it
- * through the released records.
+ * The rules by which a group runs in one epoch, apart from its members.
  *
+ * @param settings the agreed ones, and those that a node overrides
  * @param revision of the engine; see {@link Revisions}
- * @param restoreFloor see {@link RestoreFloor}
  * @param stateBytes the bounds of the groups that have their own, by the groups' numbers
  * @param pendingOfNode bytes of pending requests that all groups of the node may hold together; 0 if each group has a
  *     bound of its own
- * @param firstIndex the entry that holds the epoch's configuration
- * @param firstLeader the member that should lead first after a handover; 0 for none
  * @param rights of the client keys that are restricted
  * @param priorities of the members as leaders
  * @param onlyKeys of a charter: no other key has a right in its group. Empty if {@code rights} alone decide
  */
 public record EpochStart(
+        Settings settings,
         int revision,
-        long restoreFloor,
         SortedMap<Integer, Long> stateBytes,
         long pendingOfNode,
-        long firstIndex,
-        int firstLeader,
         RightsTable rights,
         LeaderPriorities priorities,
         StateOwners owners,
@@ -40,11 +37,9 @@ public record EpochStart(
 
     /** Of a group that is hosted without a {@link Configuration}. */
     public static final EpochStart PLAIN = new EpochStart(
+            Settings.NONE,
             Revisions.OLDEST,
-            0,
             new TreeMap<>(),
-            0,
-            1,
             0,
             RightsTable.NONE,
             LeaderPriorities.NONE,
@@ -67,11 +62,9 @@ public record EpochStart(
             }
         }
         return new EpochStart(
+                configuration.settings(),
                 configuration.revision(),
-                RestoreFloor.of(configuration.settings()),
                 byNumber,
-                0,
-                1,
                 0,
                 ClientRights.table(configuration),
                 LeaderPriorities.of(configuration.settings(), configuration.roster()),
@@ -80,49 +73,25 @@ public record EpochStart(
                 ClientNames.of(configuration.clients(), configuration.revision()));
     }
 
+    public EpochStart withSettings(Settings other) {
+        return new EpochStart(other, revision, stateBytes, pendingOfNode, rights, priorities, owners, onlyKeys, names);
+    }
+
     public EpochStart withRevision(int other) {
-        return new EpochStart(
-                other,
-                restoreFloor,
-                stateBytes,
-                pendingOfNode,
-                firstIndex,
-                firstLeader,
-                rights,
-                priorities,
-                owners,
-                onlyKeys,
-                names);
+        return new EpochStart(settings, other, stateBytes, pendingOfNode, rights, priorities, owners, onlyKeys, names);
     }
 
     public EpochStart withPendingOfNode(long bytes) {
-        return new EpochStart(
-                revision,
-                restoreFloor,
-                stateBytes,
-                bytes,
-                firstIndex,
-                firstLeader,
-                rights,
-                priorities,
-                owners,
-                onlyKeys,
-                names);
+        return new EpochStart(settings, revision, stateBytes, bytes, rights, priorities, owners, onlyKeys, names);
     }
 
-    public EpochStart beginningAt(long index, int leader) {
-        return new EpochStart(
-                revision,
-                restoreFloor,
-                stateBytes,
-                pendingOfNode,
-                index,
-                leader,
-                rights,
-                priorities,
-                owners,
-                onlyKeys,
-                names);
+    /** What the protocol of {@code group} gets, if the epoch begins with the entry {@code firstIndex}. */
+    public EpochTerms terms(Membership voters, int group, long firstIndex) {
+        return new EpochTerms(revision, firstIndex, LeaderOrder.of(voters, group, this));
+    }
+
+    public long restoreFloor() {
+        return RestoreFloor.of(settings);
     }
 
     /** Whether {@code client} may fill all of {@code group}, and not only the share of one key. */
@@ -131,9 +100,9 @@ public record EpochStart(
     }
 
     /** The bounds of the state of {@code group}. */
-    public GroupLimits limitsOf(int group, Settings agreed) {
+    public GroupLimits limitsOf(int group) {
         Long own = stateBytes.get(group);
-        GroupLimits usual = GroupLimits.usual(agreed);
+        GroupLimits usual = GroupLimits.usual(settings);
         return own == null ? usual : usual.scaledTo(own);
     }
 }

@@ -5,8 +5,6 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Which client keys may fill a whole group, beyond {@link GroupLimits#PER_CLIENT}. Raft trusts its members, so a
@@ -50,27 +48,5 @@ public record StateOwners(boolean exist, List<Integer> sharedGroups, List<Bytes>
     /** For a key that is not restricted. */
     boolean include(int group, Bytes key) {
         return exist && !sharedGroups.contains(group) && !guests.contains(key);
-    }
-
-    /** Text, for {@link EpochSettings}. */
-    String encode() {
-        return exist
-                ? sharedGroups.stream().map(String::valueOf).collect(Collectors.joining(",")) + "/"
-                        + guests.stream().map(Bytes::toHex).collect(Collectors.joining(","))
-                : "";
-    }
-
-    static StateOwners decode(String text) {
-        String[] lists = text.split("/", -1);
-        return text.isEmpty()
-                ? NONE
-                : new StateOwners(
-                        true,
-                        items(lists[0]).map(Integer::valueOf).toList(),
-                        items(lists[1]).map(Bytes::fromHex).toList());
-    }
-
-    private static Stream<String> items(String list) {
-        return list.isEmpty() ? Stream.empty() : Stream.of(list.split(",", -1));
     }
 }

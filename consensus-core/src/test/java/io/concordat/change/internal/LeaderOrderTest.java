@@ -33,7 +33,7 @@ class LeaderOrderTest {
     }
 
     private static List<Integer> order(Configuration configuration, int group) {
-        return LeaderOrder.of(configuration.membership(), group, EpochSettings.of(configuration));
+        return LeaderOrder.of(configuration.membership(), group, EpochStart.of(configuration));
     }
 
     private static Configuration with(Configuration configuration, String priorities) {

@@ -59,7 +59,7 @@ public final class ReceiptFixture {
         }
 
         @Override
-        public Audit examine(ProofContext proofContext, int self, LogTail boundary) {
+        public Audit examine(ProofContext proofContext, int self, LogTail boundary, List<Integer> leaderOrder) {
             throw new AssertionError("no log here");
         }
 

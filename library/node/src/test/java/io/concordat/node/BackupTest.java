@@ -269,7 +269,7 @@ class BackupTest {
                 setup.cluster(),
                 setup.genesis(),
                 setup.signing(),
-                setup.settings(),
+                setup.epoch(),
                 setup.limits(),
                 setup.protocol(),
                 setup.groups(),

@@ -7,6 +7,7 @@ import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Right;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.internal.log.LogAudit;
 import io.concordat.error.StartRefused;
@@ -82,7 +83,8 @@ class SparedGroupsTest {
         }
         ClusterFile file = ClusterFile.read(survivor.resolve(ClusterFile.NAME));
         ProofRules raft = Protocols.named("raft").proofs();
-        LogAudit.Epochs epochs = new LogAudit.Epochs(file.history(), List.of(0), file.settings(), protocol -> raft);
+        LogAudit.Epochs epochs = new LogAudit.Epochs(
+                file.history(), List.of(0), EpochStart.PLAIN.withSettings(file.settings()), protocol -> raft);
         OfflineVerify.Verification found = OfflineVerify.verify(
                 survivor.resolve(NodeFile.DATA),
                 new LogAudit.AuditTerms(file.limits(), file.genesis(), raft, new Verifier.Ed25519Verifier(), epochs),

@@ -14,7 +14,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
@@ -304,7 +304,7 @@ final class CrowdedCluster {
                         world.context.cluster(),
                         world.first().membership(),
                         true,
-                        EpochSettings.of(world.first().withRevision(hosting.revision())),
+                        EpochStart.of(world.first().withRevision(hosting.revision())),
                         world.limits,
                         world.plan.protocol,
                         IntStream.range(0, groups)

@@ -1,11 +1,10 @@
 package io.concordat.storage.internal;
 
-import io.concordat.engine.internal.log.PurgeableLog;
 import io.concordat.engine.internal.log.disk.KeyValueStore;
 import java.util.Optional;
 
 /** A store whose files are in the folder {@code log} of a data directory. */
-public interface FileLog extends KeyValueStore, PurgeableLog {
+public interface FileLog extends KeyValueStore {
     /** Why the store takes no more writes, even if only its work in the background has failed. Thread-safe. */
     Optional<String> failure();
 

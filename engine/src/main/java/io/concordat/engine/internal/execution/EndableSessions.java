@@ -3,7 +3,6 @@ package io.concordat.engine.internal.execution;
 import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
-import io.concordat.config.Settings;
 import java.util.List;
 
 /**
@@ -13,8 +12,8 @@ import java.util.List;
  * @param enrolled empty in epoch 0, where no change has revoked a key
  */
 record EndableSessions(boolean joint, List<Bytes> enrolled) {
-    static EndableSessions of(Settings settings, EpochStart epoch) {
-        return new EndableSessions(Threshold.isJoint(settings), epoch.onlyKeys());
+    static EndableSessions of(EpochStart epoch) {
+        return new EndableSessions(Threshold.isJoint(epoch.settings()), epoch.onlyKeys());
     }
 
     boolean include(Session session, Bytes administrator) {

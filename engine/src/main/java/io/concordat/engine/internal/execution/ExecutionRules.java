@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.execution;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.config.Limits;
@@ -20,7 +20,8 @@ public record ExecutionRules(SortedMap<String, String> values) {
     private static final String REVISION = "engine revision";
 
     /** {@code machine}: {@link io.concordat.api.StateMachine#version}. */
-    public static ExecutionRules of(Limits limits, Settings settings, String machine) {
+    public static ExecutionRules of(Limits limits, EpochStart epoch, String machine) {
+        Settings settings = epoch.settings();
         TreeMap<String, String> values = new TreeMap<>();
         values.put("limits.name-bytes", Integer.toString(limits.nameBytes()));
         values.put("limits.session-event-bytes", Integer.toString(limits.sessionEventBytes()));
@@ -35,13 +36,13 @@ public record ExecutionRules(SortedMap<String, String> values) {
             // Absent otherwise, as in the logs of releases without this key.
             values.put(GroupLimits.BY_GROUP, GroupLimits.byGroup(settings).toString());
         }
-        values.put(REVISION, Integer.toString(EpochSettings.decode(settings).revision()));
-        String priorities = EpochSettings.decode(settings).priorities().encode();
+        values.put(REVISION, Integer.toString(epoch.revision()));
+        String priorities = epoch.priorities().encode();
         if (!priorities.isEmpty()) {
             // They decide no result, but which stored proposals are valid under PBFT.
             values.put(LeaderPriorities.KEY, priorities);
         }
-        EpochSettings.decode(settings).names().fingerprint().ifPresent(names -> values.put("names of clients", names));
+        epoch.names().fingerprint().ifPresent(names -> values.put("names of clients", names));
         values.put(MACHINE, machine.replace('\n', ' '));
         return new ExecutionRules(values);
     }

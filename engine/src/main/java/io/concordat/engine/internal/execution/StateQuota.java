@@ -4,10 +4,8 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.GroupLimits;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.legacy.FlatQuota;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
@@ -35,9 +33,8 @@ final class StateQuota {
      * @param mayFill the client keys that only the limit {@code ofGroup} binds
      */
     record Bounds(StateLimit ofGroup, StateLimit ofClient, Predicate<Bytes> mayFill, QuotaRules rules) {
-        static Bounds of(Settings settings, int group) {
-            EpochStart epoch = EpochSettings.decode(settings);
-            GroupLimits limits = epoch.limitsOf(group, settings);
+        static Bounds of(EpochStart epoch, int group) {
+            GroupLimits limits = epoch.limitsOf(group);
             String setting = epoch.stateBytes().containsKey(group) ? GroupLimits.BY_GROUP : GroupLimits.STATE;
             return new Bounds(
                     new StateLimit(setting, limits.state()),

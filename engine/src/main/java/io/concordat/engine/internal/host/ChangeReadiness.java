@@ -5,7 +5,6 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.Charters;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.NodeReport;
@@ -234,9 +233,7 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
     private void requireStatesFit(Configuration present, List<GroupHost> staying, HostSetup next) throws StartRefused {
         for (GroupHost group : staying) {
             Replica replica = group.current.get();
-            long bound = EpochSettings.decode(next.settings())
-                    .limitsOf(group.parts.id, next.settings())
-                    .state();
+            long bound = next.epoch().limitsOf(group.parts.id).state();
             long used = replica == null ? 0 : replica.applier.gauges.stateBytes();
             if (used > bound
                     && bound < GroupLimits.of(present.settings(), group.name()).state()) {

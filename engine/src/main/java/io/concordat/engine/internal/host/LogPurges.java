@@ -2,7 +2,6 @@ package io.concordat.engine.internal.host;
 
 import io.concordat.change.internal.PurgeReport;
 import io.concordat.change.internal.PurgeState;
-import io.concordat.engine.internal.log.PurgeableLog;
 import io.concordat.engine.internal.log.disk.KeyValueStore;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -23,19 +22,16 @@ final class LogPurges {
 
     /** Throws the failure of a purge that has ended. */
     PurgeReport advance(long id) throws IOException {
-        if (!(store instanceof PurgeableLog log)) {
-            return PurgeReport.of(PurgeState.DONE);
-        }
-        CompletableFuture<?> purge = purge(id, log);
+        CompletableFuture<?> purge = purge(id);
         if (!purge.isDone()) {
-            return new PurgeReport(PurgeState.RUNNING, "rewrites its log", log.purgeProgress());
+            return new PurgeReport(PurgeState.RUNNING, "rewrites its log", store.purgeProgress());
         }
         purge.join();
         return PurgeReport.of(PurgeState.DONE);
     }
 
-    private synchronized CompletableFuture<?> purge(long id, PurgeableLog log) {
-        CompletableFuture<?> purge = begun.computeIfAbsent(id, same -> log.purge());
+    private synchronized CompletableFuture<?> purge(long id) {
+        CompletableFuture<?> purge = begun.computeIfAbsent(id, same -> store.purge());
         if (begun.size() > MOST_REMEMBERED) {
             begun.remove(begun.keySet().iterator().next());
         }

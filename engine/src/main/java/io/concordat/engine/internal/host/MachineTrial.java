@@ -248,7 +248,7 @@ final class MachineTrial {
 
     private void begin(GroupDefinition group, MachineSource machines) {
         GroupMachine opened =
-                GroupMachine.empty(ReplicaStart.context(setup, group.id()), setup.limits(), setup.settings(), machines);
+                GroupMachine.empty(ReplicaStart.context(setup, group.id()), setup.limits(), setup.epoch(), machines);
         // A single object would keep the effect in its fields, and only at the members that were asked.
         if (!machines.isOneObject()) {
             opened.tryFloor(next.floorOf(group), null);
@@ -273,7 +273,7 @@ final class MachineTrial {
             long unused = frozen.ownFingerprint(FingerprintRule.PRESENT);
         } else {
             GroupMachine opened = GroupMachine.continuing(
-                    frozen, ReplicaStart.context(setup, group.id()), setup.limits(), setup.settings(), machines);
+                    frozen, ReplicaStart.context(setup, group.id()), setup.limits(), setup.epoch(), machines);
             if (changed && !machines.isOneObject()) {
                 String running = MachineSource.version(
                         group.name(),

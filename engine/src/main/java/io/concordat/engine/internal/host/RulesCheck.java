@@ -118,8 +118,7 @@ final class RulesCheck {
     }
 
     static ExecutionRules rules(HostSetup setup, HostedGroup group) {
-        return ExecutionRules.of(
-                setup.limits(), setup.settings(), MachineSource.version(group.name(), group.machines()));
+        return ExecutionRules.of(setup.limits(), setup.epoch(), MachineSource.version(group.name(), group.machines()));
     }
 
     /** For an epoch 0 that has ended, and whose last entries must be executed again. */

@@ -15,7 +15,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ class CallerNameTest {
     private Optional<String> seen(Configuration configuration) {
         List<Optional<String>> names = new ArrayList<>();
         GroupMachine group =
-                GroupMachine.empty(CONTEXT, Limits.DEFAULTS, EpochSettings.of(configuration), () -> new StateMachine() {
+                GroupMachine.empty(CONTEXT, Limits.DEFAULTS, EpochStart.of(configuration), () -> new StateMachine() {
                     @Override
                     public Bytes apply(Command command) {
                         names.add(command.clientName());
@@ -77,6 +77,6 @@ class CallerNameTest {
     }
 
     private ExecutionRules rules(String name, int revision) {
-        return ExecutionRules.of(Limits.DEFAULTS, EpochSettings.of(enrolledAs(name, revision)), "1");
+        return ExecutionRules.of(Limits.DEFAULTS, EpochStart.of(enrolledAs(name, revision)), "1");
     }
 }

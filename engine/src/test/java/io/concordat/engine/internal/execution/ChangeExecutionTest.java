@@ -18,11 +18,11 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Change;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.change.epoch.TestEpochs;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.protocol.LogWrite.LogTail;
@@ -46,7 +46,7 @@ class ChangeExecutionTest {
 
     private void group(int id) {
         context = new GroupContext(TestEpochs.CLUSTER, id, 0);
-        machine = GroupMachine.empty(context, Limits.DEFAULTS, Settings.NONE, () -> new Versioned("1"));
+        machine = GroupMachine.empty(context, Limits.DEFAULTS, EpochStart.PLAIN, () -> new Versioned("1"));
         machine.judgeChangesBy(new ChangeJudge(origin.forGroup(id, 0), TestEpochs.VERIFIER));
         machine.apply(LogChain.genesis(context, first.membership()));
     }
@@ -143,7 +143,7 @@ class ChangeExecutionTest {
         group(0);
         execute(1, decision(next, 1, 2));
         MerkleState copy = new MerkleState(machine.freeze().view());
-        assertThat(new GroupMachine(context, Limits.DEFAULTS, Settings.NONE, () -> new Versioned("1"), copy).end())
+        assertThat(new GroupMachine(context, Limits.DEFAULTS, EpochStart.PLAIN, () -> new Versioned("1"), copy).end())
                 .isEqualTo(machine.end());
     }
 
@@ -156,7 +156,7 @@ class ChangeExecutionTest {
                 machine.freeze(),
                 new GroupContext(TestEpochs.CLUSTER, 0, 1),
                 Limits.DEFAULTS,
-                Settings.NONE,
+                EpochStart.PLAIN,
                 new MachineSource(() -> new Versioned(version)));
         assertThat(continued.end()).isNull();
         assertThat(continued.query(Bytes.EMPTY).toUtf8()).isEqualTo(opened);

@@ -3,10 +3,8 @@ package io.concordat.engine.internal.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Bundle;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.context.ExecutedRuns;
 import io.concordat.engine.internal.context.RecentEntries;
 import io.concordat.engine.internal.execution.BundleResult.Origin;
@@ -97,7 +95,7 @@ class CommandMarkTest {
     }
 
     private void enter(int revision) {
-        Settings settings = EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE);
+        EpochStart settings = EpochStart.PLAIN.withRevision(revision);
         machine = GroupMachine.continuing(
                 machine.freeze(), TestGroup.CONTEXT, Limits.DEFAULTS, settings, new MachineSource(Journal::new));
     }

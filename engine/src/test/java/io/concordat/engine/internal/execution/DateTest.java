@@ -14,11 +14,9 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,7 +36,7 @@ class DateTest {
     private final TestClient client = TestGroup.client("ann");
     private final List<String> seen = new ArrayList<>();
     private final GroupMachine machine =
-            GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, Settings.NONE, Calendar::new);
+            GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, Calendar::new);
     private LogEntry last = LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS);
     private long nanos;
     private long commands;
@@ -183,7 +181,7 @@ class DateTest {
                 deadline = due.hasDate() ? Long.MAX_VALUE : 1;
             }
         };
-        Settings settings = EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE);
+        EpochStart settings = EpochStart.PLAIN.withRevision(revision);
         GroupMachine group = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, settings, () -> overdue);
         LogEntry first = LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS);
         LogEntry elected = LogChain.append(first.hash(), 1, Batch.of(2, 0, 0, List.of()), TestGroup.CONTEXT);

@@ -14,8 +14,8 @@ import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.UserMachine.ApplyFailedException;
 import io.concordat.engine.internal.log.disk.InMemoryFolder;
 import io.concordat.engine.internal.state.snapshot.LoadedSnapshot;
@@ -97,12 +97,13 @@ class DurableMachineTest {
     }
 
     private void startEmpty(int node) throws IOException {
-        group = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, Settings.NONE, process(node));
+        group = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, process(node));
     }
 
     private void restart(Manifest from) throws IOException {
         MachineSource source = process(1);
-        group = LoadedSnapshot.load(snapshots, from).restore(TestGroup.CONTEXT, Limits.DEFAULTS, Settings.NONE, source);
+        group = LoadedSnapshot.load(snapshots, from)
+                .restore(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, source);
     }
 
     private String run(Bundle bundle) {

@@ -6,8 +6,8 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
 import io.concordat.engine.internal.state.MerkleState;
 import java.util.ArrayList;
@@ -253,7 +253,7 @@ class ExactlyOnceTest {
         Session session = new Session(
                 TestGroup.client("a").session(), TestGroup.client("a").key(), 5, 0);
         MerkleState state = new MerkleState();
-        new Sessions(state, Limits.DEFAULTS, new StateQuota(state, StateQuota.Bounds.of(Settings.NONE, 0)))
+        new Sessions(state, Limits.DEFAULTS, new StateQuota(state, StateQuota.Bounds.of(EpochStart.PLAIN, 0)))
                 .open(session, 10);
         assertThat(session.next).isEqualTo(1);
         assertThat(session.deadline).isEqualTo(15);

@@ -11,6 +11,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
@@ -31,7 +32,7 @@ class FailedCommandTest {
     private final GroupMachine replica = replica();
 
     private static GroupMachine replica() {
-        GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, Settings.NONE, Names::new);
+        GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, Names::new);
         machine.apply(GENESIS);
         return machine;
     }
@@ -153,7 +154,8 @@ class FailedCommandTest {
     void aMachineThatUndoesItsFieldsIsNotOpenedAgainAfterAFailedOrRefusedCommand() {
         Undoing undoing = new Undoing();
         Settings small = Settings.of(Map.of("limits.state-bytes", "1MiB"));
-        GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, small, () -> undoing);
+        GroupMachine machine = GroupMachine.empty(
+                TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN.withSettings(small), () -> undoing);
         machine.apply(GENESIS);
 
         Applied applied = machine.apply(log.entry(1, client.open(TTL), client.commands(1, "a", "throw", "large", "b")));
@@ -181,7 +183,7 @@ class FailedCommandTest {
 
     @Test
     void F01_everyLimitThatDecidesAResultIsARule() {
-        assertThat(ExecutionRules.of(Limits.DEFAULTS, Settings.NONE, "").values())
+        assertThat(ExecutionRules.of(Limits.DEFAULTS, EpochStart.PLAIN, "").values())
                 .containsKeys("limits.session-life-seconds", "limits.name-bytes", "limits.sessions");
     }
 
@@ -255,7 +257,7 @@ class FailedCommandTest {
     }
 
     private static GroupMachine timers() {
-        GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, Settings.NONE, Timers::new);
+        GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, Timers::new);
         machine.apply(GENESIS);
         return machine;
     }

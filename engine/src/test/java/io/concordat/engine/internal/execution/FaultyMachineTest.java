@@ -14,8 +14,8 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
 import io.concordat.engine.internal.state.MerkleState;
 import java.io.IOException;
@@ -145,7 +145,7 @@ class FaultyMachineTest {
 
     private void start() {
         MachineSource source = new MachineSource(this::supply, calls, false);
-        replica = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, Settings.NONE, source);
+        replica = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, source);
         replica.apply(LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         batch(client.open(TTL));
     }
@@ -157,7 +157,7 @@ class FaultyMachineTest {
             return true;
         });
         MachineSource source = new MachineSource(this::supply, calls, newRules);
-        return new GroupMachine(TestGroup.CONTEXT, Limits.DEFAULTS, Settings.NONE, source, copy);
+        return new GroupMachine(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, source, copy);
     }
 
     private Applied batch(Bundle... bundles) {

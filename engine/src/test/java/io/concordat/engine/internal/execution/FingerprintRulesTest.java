@@ -3,10 +3,8 @@ package io.concordat.engine.internal.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,7 +43,7 @@ class FingerprintRulesTest {
     }
 
     private static GroupMachine enter(int revision, FrozenGroup state) {
-        Settings settings = EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE);
+        EpochStart settings = EpochStart.PLAIN.withRevision(revision);
         return GroupMachine.continuing(
                 state, TestGroup.CONTEXT, Limits.DEFAULTS, settings, new MachineSource(Journal::new));
     }

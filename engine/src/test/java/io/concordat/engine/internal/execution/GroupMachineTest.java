@@ -10,7 +10,6 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
@@ -78,7 +77,7 @@ class GroupMachineTest {
     @Test
     void anIdleGroupRecordsTheTimeOnItsWayToADistantTimer() {
         long second = 1_000_000_000;
-        Settings newest = EpochSettings.encode(EpochStart.PLAIN.withRevision(Revisions.NEWEST), Settings.NONE);
+        EpochStart newest = EpochStart.PLAIN.withRevision(Revisions.NEWEST);
         Journal journal = new Journal();
         GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, newest, () -> journal);
         assertThat(machine.batchDue(machine.nextDeadline())).isEqualTo(Long.MAX_VALUE);
@@ -220,8 +219,8 @@ class GroupMachineTest {
 
     private static long bytesAfterManySessions(int revision) {
         TestGroup entries = new TestGroup();
-        Settings settings = EpochSettings.encode(
-                EpochStart.PLAIN.withRevision(revision), Settings.of(Map.of("limits.state-bytes", "1MiB")));
+        EpochStart settings =
+                EpochStart.PLAIN.withRevision(revision).withSettings(Settings.of(Map.of("limits.state-bytes", "1MiB")));
         GroupMachine machine = GroupMachine.continuing(
                 entries.machine.freeze(),
                 TestGroup.CONTEXT,
@@ -347,7 +346,7 @@ class GroupMachineTest {
 
     @Test
     void aMachineWithAStructureOfItsOwnStopsWhenItFailsBecauseItCannotBeRolledBack() {
-        GroupMachine own = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, Settings.NONE, OwnStructure::new);
+        GroupMachine own = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, OwnStructure::new);
         TestGroup script = new TestGroup();
         own.apply(io.concordat.batch.LogEntry.LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         assertThatThrownBy(() -> own.apply(script.entry(0, a.open(TTL), a.commands(1, "fine", "boom", "never"))))
@@ -416,7 +415,7 @@ class GroupMachineTest {
     @Test
     void aStructureOfTheMachinesOwnIsPartOfTheRootAndOfARestore() throws Exception {
         TestGroup script = new TestGroup();
-        GroupMachine one = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, Settings.NONE, OwnStructure::new);
+        GroupMachine one = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, OwnStructure::new);
         one.apply(io.concordat.batch.LogEntry.LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         one.apply(script.entry(0, a.open(TTL), a.commands(1, "x", "yy")));
         FrozenGroup frozen = one.freeze();
@@ -429,7 +428,8 @@ class GroupMachineTest {
         });
         java.io.ByteArrayOutputStream stream = new java.io.ByteArrayOutputStream();
         frozen.own().writeTo(stream);
-        GroupMachine two = new GroupMachine(TestGroup.CONTEXT, Limits.DEFAULTS, Settings.NONE, OwnStructure::new, copy);
+        GroupMachine two =
+                new GroupMachine(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, OwnStructure::new, copy);
         two.restoreOwn(new java.io.ByteArrayInputStream(stream.toByteArray()));
         var next = script.entry(1, a.commands(2, "yy", "z"));
         assertThat(two.apply(next)).isEqualTo(one.apply(next));

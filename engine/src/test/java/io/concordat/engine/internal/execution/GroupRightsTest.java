@@ -18,7 +18,7 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Right;
 import io.concordat.change.Roster;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -90,7 +90,7 @@ class GroupRightsTest {
                 .next()
                 .withRights(shop.key(), List.of(rights))
                 .charterOf(owner);
-        group = GroupMachine.empty(CONTEXT, Limits.DEFAULTS, EpochSettings.of(configuration), () -> machine);
+        group = GroupMachine.empty(CONTEXT, Limits.DEFAULTS, EpochStart.of(configuration), () -> machine);
         group.apply(LogChain.append(Hash.ZERO, 0, Batch.configuration(1, 0, 0, configuration.membership()), CONTEXT));
         batch(shop.open(1_000), free.open(1_000));
     }

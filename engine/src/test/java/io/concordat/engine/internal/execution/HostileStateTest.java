@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.UserMachine.ApplyFailedException;
 import io.concordat.engine.internal.state.MerkleState;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ class HostileStateTest {
             bad.forEach(state::put);
             try {
                 GroupMachine machine =
-                        new GroupMachine(TestGroup.CONTEXT, Limits.DEFAULTS, Settings.NONE, Journal::new, state);
+                        new GroupMachine(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, Journal::new, state);
                 if (machine.appliedIndex() == next.index() - 1) {
                     machine.apply(next);
                 }

@@ -20,7 +20,6 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -131,8 +130,9 @@ class KeyedStoreMachineTest {
     }
 
     private void start(int revision) {
-        Settings settings = EpochSettings.encode(
-                EpochStart.PLAIN.withRevision(revision), Settings.of(Map.of("limits.state-bytes", "64KiB")));
+        EpochStart settings = EpochStart.PLAIN
+                .withRevision(revision)
+                .withSettings(Settings.of(Map.of("limits.state-bytes", "64KiB")));
         StoreCheckpoints checkpoints = new StoreCheckpoints(TestGroup.CONTEXT.cluster(), 3, 1);
         group = GroupMachine.empty(
                 TestGroup.CONTEXT,

@@ -15,7 +15,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
@@ -66,7 +66,7 @@ class LaterFloorTest {
         for (String version : versions) {
             GroupContext context = new GroupContext(Bytes.wrap(new byte[16]), 1, present.epoch());
             GroupMachine group = new GroupMachine(
-                    context, Limits.DEFAULTS, EpochSettings.of(present), () -> new Noting(version, calls), state);
+                    context, Limits.DEFAULTS, EpochStart.of(present), () -> new Noting(version, calls), state);
             Batch beginning = Batch.configuration(group.appliedIndex() + 1, 0, 0, present.membership());
             group.apply(LogChain.append(Hash.ZERO, 0, beginning, context));
             present = present.next();

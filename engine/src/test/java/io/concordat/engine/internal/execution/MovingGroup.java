@@ -5,11 +5,9 @@ import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
 import io.concordat.engine.internal.state.store.StoreState;
 import io.concordat.runtime.internal.MachineOnDisk;
@@ -38,8 +36,8 @@ final class MovingGroup {
         apply(List.of(client.open(60_000_000_000L)));
     }
 
-    private Settings settings() {
-        return EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE);
+    private EpochStart settings() {
+        return EpochStart.PLAIN.withRevision(revision);
     }
 
     private MachineSource source(Supplier<StateMachine> machines, boolean newRules) {

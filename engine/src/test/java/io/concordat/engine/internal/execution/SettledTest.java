@@ -8,8 +8,8 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -53,7 +53,7 @@ class SettledTest {
 
     @Test
     void aMachineSettlesWhenItIsOpenedAndAfterEachBatch() {
-        GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, Settings.NONE, Keys::new);
+        GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, Keys::new);
         machine.publishChangesTo(null, 0);
         machine.apply(LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         machine.apply(log.entry(1, client.open(1_000_000), client.commands(1, "a", "fails", "b")));

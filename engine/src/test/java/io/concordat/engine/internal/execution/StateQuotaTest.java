@@ -9,7 +9,6 @@ import io.concordat.api.StateMachine;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -26,8 +25,8 @@ class StateQuotaTest {
             Settings.of(Map.of("limits.state-bytes", "1MiB", "limits.state-bytes-per-client", "10KiB"));
 
     private final TestGroup log = new TestGroup();
-    private final GroupMachine machine =
-            GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, SMALL, FailedCommandTest.Names::new);
+    private final GroupMachine machine = GroupMachine.empty(
+            TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN.withSettings(SMALL), FailedCommandTest.Names::new);
     private final TestClient greedy = TestGroup.client("greedy");
     private final TestClient other = TestGroup.client("other");
 
@@ -64,10 +63,11 @@ class StateQuotaTest {
     @Test
     void X2_aRefusedCommandThatChangesKeyedStateAloneOpensNoNewMachine() {
         AtomicInteger made = new AtomicInteger();
-        GroupMachine plain = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, SMALL, () -> {
-            made.incrementAndGet();
-            return new Plain();
-        });
+        GroupMachine plain =
+                GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN.withSettings(SMALL), () -> {
+                    made.incrementAndGet();
+                    return new Plain();
+                });
         plain.apply(LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         int before = made.get();
         Applied refused = plain.apply(log.entry(1, greedy.open(1_000_000), greedy.commands(1, "x", "y")));
@@ -82,7 +82,7 @@ class StateQuotaTest {
         GroupMachine plain = GroupMachine.empty(
                 TestGroup.CONTEXT,
                 Limits.DEFAULTS,
-                EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), SMALL),
+                EpochStart.PLAIN.withRevision(revision).withSettings(SMALL),
                 Plain::new);
         plain.apply(LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         plain.apply(log.entry(1, greedy.open(1_000_000), greedy.commands(1, "waived", "next")));

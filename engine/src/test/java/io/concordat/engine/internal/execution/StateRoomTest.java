@@ -15,7 +15,7 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Right;
 import io.concordat.change.Roster;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -81,14 +81,14 @@ class StateRoomTest {
     }
 
     private void start(Configuration first) {
-        machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochSettings.of(first), machines);
+        machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.of(first), machines);
         machine.apply(LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         machine.apply(log.entry(1, program.open(1_000_000), guest.open(1_000_000)));
     }
 
     private GroupMachine continued(Configuration next) {
         return GroupMachine.continuing(
-                machine.freeze(), TestGroup.CONTEXT, Limits.DEFAULTS, EpochSettings.of(next), machines);
+                machine.freeze(), TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.of(next), machines);
     }
 
     /** With its scope, the key has 6 bytes. */

@@ -9,10 +9,10 @@ import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.BundleResult.CommandResult;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
 import io.concordat.engine.internal.state.MerkleState;
@@ -31,7 +31,7 @@ final class TestGroup {
 
     TestGroup(Limits limits) {
         this.limits = limits;
-        machine = GroupMachine.empty(CONTEXT, limits, Settings.NONE, () -> journal);
+        machine = GroupMachine.empty(CONTEXT, limits, EpochStart.PLAIN, () -> journal);
         machine.apply(last);
     }
 
@@ -80,6 +80,6 @@ final class TestGroup {
             copy.put(key, value);
             return true;
         });
-        return new GroupMachine(CONTEXT, limits, Settings.NONE, () -> into, copy);
+        return new GroupMachine(CONTEXT, limits, EpochStart.PLAIN, () -> into, copy);
     }
 }

@@ -21,7 +21,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import java.util.List;
@@ -73,8 +73,8 @@ class TextBoundsTest {
                 List.of(new GroupDefinition(0, "main", List.of(), List.of("1"), 0)),
                 Settings.NONE,
                 revision);
-        GroupMachine group = GroupMachine.empty(
-                CONTEXT, Limits.DEFAULTS, EpochSettings.of(configuration), () -> new Counting(range));
+        GroupMachine group =
+                GroupMachine.empty(CONTEXT, Limits.DEFAULTS, EpochStart.of(configuration), () -> new Counting(range));
         group.apply(LogChain.append(Hash.ZERO, 0, Batch.configuration(1, 0, 0, configuration.membership()), CONTEXT));
         Batch batch = Batch.of(2, 0, 0, List.of(client.open(1_000), client.commands(1, "x")));
         return TestGroup.describe(group.apply(LogChain.append(Hash.ZERO, 0, batch, CONTEXT))

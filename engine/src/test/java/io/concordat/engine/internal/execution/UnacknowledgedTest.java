@@ -9,6 +9,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.state.MerkleState;
@@ -68,7 +69,8 @@ class UnacknowledgedTest {
     }
 
     private void restore() throws Exception {
-        machine = new GroupMachine(TestGroup.CONTEXT, Limits.DEFAULTS, SMALL, Verbose::new, state);
+        machine = new GroupMachine(
+                TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN.withSettings(SMALL), Verbose::new, state);
     }
 
     private String run(Bundle bundle) {

@@ -14,8 +14,8 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.log.RecordLog;
@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 
 /** The state has one session, which lives for an hour. The log has one more entry, without any request. */
 class RulesCheckTest {
-    private static final ExecutionRules BEFORE = ExecutionRules.of(Limits.DEFAULTS, Settings.NONE, "1");
-    private static final ExecutionRules NEW_VERSION = ExecutionRules.of(Limits.DEFAULTS, Settings.NONE, "2");
+    private static final ExecutionRules BEFORE = ExecutionRules.of(Limits.DEFAULTS, EpochStart.PLAIN, "1");
+    private static final ExecutionRules NEW_VERSION = ExecutionRules.of(Limits.DEFAULTS, EpochStart.PLAIN, "2");
 
     @Test
     void aSessionThatHasExpiredInTheLogDoesNotExpireAgainUnderAnotherVersion() {
@@ -49,7 +49,7 @@ class RulesCheckTest {
     void anExpiredSessionIsNoObstacleToALimitThatDoesNotConcernItsEnd() throws Exception {
         Limits limits = Limits.DEFAULTS.with(Map.of("nameBytes", 100));
 
-        assertThat(adopts(ExecutionRules.of(limits, Settings.NONE, "1"), Duration.ofHours(2)))
+        assertThat(adopts(ExecutionRules.of(limits, EpochStart.PLAIN, "1"), Duration.ofHours(2)))
                 .isTrue();
     }
 
@@ -58,7 +58,7 @@ class RulesCheckTest {
         RecordLog.format(disk, MAIN, ContractNode.GENESIS, 1);
         OpenedLog first = open(disk);
         LogEntry genesis = first.log().read(1, 1, 1 << 20).get(0);
-        GroupMachine state = GroupMachine.empty(MAIN, Limits.DEFAULTS, Settings.NONE, Idle::new);
+        GroupMachine state = GroupMachine.empty(MAIN, Limits.DEFAULTS, EpochStart.PLAIN, Idle::new);
         state.apply(genesis);
         state.apply(after(genesis, Duration.ZERO, ContractNode.open(CLIENT)));
         assertThat(state.sessions()).isOne();

@@ -6,7 +6,6 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.ErrorCode;
@@ -61,7 +60,7 @@ public final class FixedEpoch implements EpochHost {
 
     @Override
     public Abilities abilities() {
-        return new Abilities(EpochSettings.decode(setup.settings()).revision(), new TreeMap<>(), new TreeMap<>());
+        return new Abilities(setup.epoch().revision(), new TreeMap<>(), new TreeMap<>());
     }
 
     @Override

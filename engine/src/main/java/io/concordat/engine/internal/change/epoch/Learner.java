@@ -6,7 +6,6 @@ import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Hash;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.internal.log.EpochRecords;
@@ -28,7 +27,6 @@ import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.protocol.SnapshotRequests;
 import io.concordat.protocol.StepOutput;
-import io.concordat.runtime.internal.ResizableCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -41,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * It answers reads with the help of {@link LearnerReads}. A node that was removed copies nothing. Pure, like a
  * protocol.
  */
-public final class Learner implements Protocol, ResizableCache {
+public final class Learner implements Protocol {
 
     private static final long BETWEEN_OFFERS_NANOS = 200_000_000;
     private static final long NO_INDEX = -1;
@@ -86,7 +84,7 @@ public final class Learner implements Protocol, ResizableCache {
         this.proofs = proofs;
         this.proofContext = new ProofRules.ProofContext(context, start.members(), verifier, start.limits());
         this.out = new StepOutput(List.of(), start.nextIoSeq());
-        this.votersHelp = EpochSettings.decode(start.settings()).revision() >= Revisions.READ_REPLICAS;
+        this.votersHelp = start.epoch().revision() >= Revisions.READ_REPLICAS;
         this.sources = new LearnerSources(roster);
         this.ahead = new EntriesAhead(roster.oneCorrect());
         this.reads = new LearnerReads(roster, () -> start.random().nextLong(), out);

@@ -302,7 +302,7 @@ public final class EpochEntry {
         Replica old = current.get();
         Set<Integer> ready = next.into(next.epoch()).handover().ready().keySet();
         Stream<Integer> preferred = next.epoch() == next.since()
-                ? LeaderOrder.of(setup.genesis(), parts.id, setup.settings()).stream()
+                ? LeaderOrder.of(setup.genesis(), parts.id, setup.epoch()).stream()
                         .filter(ready::contains)
                 : Stream.of(old == null ? 0 : old.role().leader());
         return Stream.concat(preferred, ready.stream())

@@ -67,10 +67,10 @@ final class RollForwardState {
             LoadedSnapshot loaded =
                     LoadedSnapshot.load(store, Objects.requireNonNull(from.snapshot(), "the state cannot be frozen"));
             HostSetup setup = setup(from, loaded.state(), known);
-            machine = loaded.restore(context, setup.limits(), setup.settings(), machines(setup));
+            machine = loaded.restore(context, setup.limits(), setup.epoch(), machines(setup));
         } else {
             HostSetup setup = setup(from, frozen.view(), known);
-            machine = GroupMachine.continuing(frozen, context, setup.limits(), setup.settings(), machines(setup));
+            machine = GroupMachine.continuing(frozen, context, setup.limits(), setup.epoch(), machines(setup));
         }
         parts.storeSpace.watch(machine.isOnDisk() ? machine.keyedStore() : null);
         EpochExecution.Expected expected =

@@ -31,7 +31,6 @@ import io.concordat.engine.internal.execution.readers.GroupReaders;
 import io.concordat.engine.internal.execution.readers.Rehearsals;
 import io.concordat.engine.internal.execution.usage.CallBooking;
 import io.concordat.engine.internal.execution.usage.CallTimer;
-import io.concordat.engine.internal.log.HistoryKeeper;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.engine.internal.order.intake.Arrival;
@@ -540,9 +539,7 @@ public final class Applier {
     }
 
     private void applyOne(LogEntry entry) {
-        if (context.setup().disk() instanceof HistoryKeeper keeper) {
-            keeper.keep(context.history(), context.history().configuration(), entry);
-        }
+        context.setup().disk().keep(context.history(), context.history().configuration(), entry);
         if (skipped != null) {
             skipped = entry.index() < applied ? new LogTail(entry.term(), entry.index(), entry.hash()) : null;
             return;

@@ -87,7 +87,7 @@ final class DueSnapshots {
         this.epochs = context.parts().node.epochs();
         this.group = context.group().name();
         this.stride = setup.protocol().snapshotStride(setup.settings());
-        this.schedule = new SnapshotSchedule(setup.settings(), stride, Pace.NONE);
+        this.schedule = new SnapshotSchedule(setup.epoch(), stride, Pace.NONE);
         this.wanted = new WantedSnapshots(stride);
         this.views = new ViewThread(context, "snapshot");
         this.writer = new SnapshotWriter(

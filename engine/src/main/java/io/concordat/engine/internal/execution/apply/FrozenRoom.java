@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.execution.apply;
 
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.engine.internal.context.NodeShares;
 import io.concordat.engine.internal.context.ReplicaContext;
 
@@ -11,9 +10,7 @@ final class FrozenRoom {
 
     FrozenRoom(ReplicaContext context) {
         this.context = context;
-        this.stateLimit = EpochSettings.decode(context.setup().settings())
-                .limitsOf(context.groupId(), context.setup().settings())
-                .state();
+        this.stateLimit = context.setup().epoch().limitsOf(context.groupId()).state();
     }
 
     long bytes(long stateBytes) {

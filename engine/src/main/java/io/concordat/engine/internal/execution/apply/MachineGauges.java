@@ -43,7 +43,7 @@ public final class MachineGauges {
         this.metrics = first.metrics();
         this.room = new RoomWatch(
                 context.group().name(),
-                context.setup().settings(),
+                context.setup().epoch(),
                 first.useOfGroup(),
                 first.useOfFullestClients(),
                 metrics);

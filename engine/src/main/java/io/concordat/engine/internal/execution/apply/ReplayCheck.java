@@ -2,7 +2,6 @@ package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.api.Condition;
 import io.concordat.batch.LogEntry;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.ReplaySettings;
 import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.internal.context.ConfirmedStates;
@@ -61,8 +60,7 @@ public final class ReplayCheck {
         this.snapshots = snapshots;
         this.calls = calls;
         this.changes = context.group().changes();
-        this.enabled = !OldEpochRules.replaysUnchecked(
-                EpochSettings.decode(context.setup().settings()).revision());
+        this.enabled = !OldEpochRules.replaysUnchecked(context.setup().epoch().revision());
     }
 
     /** Execution continues from a stored state at {@code index}. */

@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.EtcdQuota;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.StateLimit;
 import io.concordat.engine.internal.execution.StateUse;
 import io.concordat.memory.internal.GroupUse;
@@ -23,7 +23,7 @@ public final class RoomWatch {
     private static final int STEP = 9;
 
     private final String group;
-    private final Settings epoch;
+    private final EpochStart epoch;
     private volatile StateUse ofGroup;
     private volatile StateUse ofClient;
     private volatile StateUse ofEtcd;
@@ -35,7 +35,7 @@ public final class RoomWatch {
 
     RoomWatch(
             String group,
-            Settings epoch,
+            EpochStart epoch,
             StateUse ofGroup,
             List<StateUse> ofFullestClients,
             Map<String, Long> metrics) {

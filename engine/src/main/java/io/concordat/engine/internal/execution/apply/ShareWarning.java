@@ -2,9 +2,8 @@ package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.approval.internal.ConfigurationFacts;
 import io.concordat.change.internal.ClientNames;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.GroupLimits;
-import io.concordat.config.Settings;
 import io.concordat.config.internal.ByteSizes;
 import io.concordat.engine.internal.execution.StateUse;
 import java.util.List;
@@ -14,8 +13,8 @@ import java.util.stream.Collectors;
 final class ShareWarning {
     private ShareWarning() {}
 
-    static String of(String group, List<StateUse> keys, Settings epoch) {
-        ClientNames names = EpochSettings.decode(epoch).names();
+    static String of(String group, List<StateUse> keys, EpochStart epoch) {
+        ClientNames names = epoch.names();
         String uses = keys.stream()
                 .map(use -> "client key "
                         + names.nameOf(use.key())
@@ -24,7 +23,7 @@ final class ShareWarning {
                         + " uses " + use.percent() + "%")
                 .collect(Collectors.joining(" and "));
         // A group with its own limit scales the share, so the usual limit means the whole group there too.
-        String whole = ByteSizes.exact(GroupLimits.usual(epoch).state());
+        String whole = ByteSizes.exact(GroupLimits.usual(epoch.settings()).state());
         return "Room is running out: in group " + group + ", " + uses + " of "
                 + keys.get(0).limit().describe()
                 + ". At the limit, its commands that add data fail. A removal is credited to whoever removes, so a"

@@ -16,8 +16,8 @@ record StateOpening(ReplicaContext context, MachineCalls calls, DueSnapshots sna
         HostSetup setup = context.setup();
         MachineSource machines = new MachineSource(
                 context.group().machines(), calls, false, context.store().checkpoints());
-        GroupMachine opened = GroupMachine.continuing(
-                from.frozen(), context.groupContext(), setup.limits(), setup.settings(), machines);
+        GroupMachine opened =
+                GroupMachine.continuing(from.frozen(), context.groupContext(), setup.limits(), setup.epoch(), machines);
         connect(opened);
         opened.continueChangesOf(context.group().changes());
         snapshots.carried(from, opened.changedByOpen());
@@ -32,8 +32,8 @@ record StateOpening(ReplicaContext context, MachineCalls calls, DueSnapshots sna
                 from != null && from.newRules(),
                 context.store().checkpoints());
         GroupMachine opened = from == null
-                ? GroupMachine.empty(context.groupContext(), setup.limits(), setup.settings(), machines)
-                : from.restore(context.groupContext(), setup.limits(), setup.settings(), machines);
+                ? GroupMachine.empty(context.groupContext(), setup.limits(), setup.epoch(), machines)
+                : from.restore(context.groupContext(), setup.limits(), setup.epoch(), machines);
         connect(opened);
         opened.publishChangesTo(
                 context.group().changes(),

@@ -20,11 +20,6 @@ public final class NodeUsage {
     private final Map<Integer, GroupUsage> groups = new ConcurrentHashMap<>();
     private volatile List<MapSize> maps = List.of();
 
-    /** The facts of a node that reads its usage. The engine then fills that object. */
-    public interface Facts {
-        NodeUsage usage();
-    }
-
     /** {@code machine}: the type of the group, or its name if it has none. */
     public GroupUsage ofGroup(int id, String name, String machine) {
         return groups.computeIfAbsent(id, same -> new GroupUsage(calls, name, machine));

@@ -10,7 +10,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier;
@@ -135,7 +135,7 @@ public final class LogReplay {
         long index = loaded == null ? 0 : loaded.manifest().index();
         this.epoch = history.epochAt(index + 1);
         Settings agreed = charter().settings();
-        Settings rules = EpochSettings.of(charter());
+        EpochStart rules = EpochStart.of(charter());
         MachineSource machines = machines(epoch == 0 && requireSameRules(index));
         GroupContext context = history.context(epoch);
         Limits limits = code.limits(agreed);
@@ -230,8 +230,7 @@ public final class LogReplay {
         StoreCheckpoints checkpoints = new StoreCheckpoints(cluster, group.id(), code.self());
         MachineSource machines = new MachineSource(
                 code.machines(group, configuration), new MachineCalls(group.name()), false, checkpoints);
-        GroupMachine machine =
-                GroupMachine.empty(context, code.limits(agreed), EpochSettings.of(configuration), machines);
+        GroupMachine machine = GroupMachine.empty(context, code.limits(agreed), EpochStart.of(configuration), machines);
         machine.apply(LogChain.genesis(context, configuration.roster().membership(configuration.epoch())));
         return new Result(whole(machine, checkpoints, group), group, configuration, false, false);
     }
@@ -275,7 +274,7 @@ public final class LogReplay {
                     machine.freeze(),
                     history.context(epoch),
                     code.limits(agreed),
-                    EpochSettings.of(charter()),
+                    EpochStart.of(charter()),
                     machines(false));
             judgeChanges();
         }
@@ -317,7 +316,7 @@ public final class LogReplay {
         }
         Settings agreed = charter().settings();
         String version = MachineSource.version(definition().name(), code.machines(definition(), configuration()));
-        ExecutionRules now = ExecutionRules.of(code.limits(agreed), EpochSettings.of(charter()), version);
+        ExecutionRules now = ExecutionRules.of(code.limits(agreed), EpochStart.of(charter()), version);
         ExecutionRules before = ExecutionRules.decode(record.slice(Long.BYTES, record.length() - Long.BYTES));
         if (!before.equals(now)) {
             throw new StorageException(

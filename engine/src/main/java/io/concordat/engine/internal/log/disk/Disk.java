@@ -1,9 +1,13 @@
 package io.concordat.engine.internal.log.disk;
 
+import io.concordat.batch.LogEntry;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** A node's disk, as the log and the snapshots use it. */
 public interface Disk extends AutoCloseable {
@@ -48,6 +52,15 @@ public interface Disk extends AutoCloseable {
     default Optional<String> failure() {
         return Optional.empty();
     }
+
+    /**
+     * Lets the disk keep a committed entry after the log has dropped it. Called before the entry is executed, and again
+     * if a restart repeats it. Never blocks or throws. Thread-safe.
+     *
+     * @param epochs ends with the epoch of the entry
+     * @param charter of that epoch; null in epoch 0
+     */
+    default void keep(EpochHistory epochs, @Nullable Configuration charter, LogEntry entry) {}
 
     /** Closes everything; a clean close leaves a seal behind where the disk has one. */
     @Override

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.log.disk;
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,19 @@ public interface KeyValueStore extends AutoCloseable {
      *     with the end of a write-ahead log. It must not block. A store that cannot tell never runs it
      */
     default void reclaim(Runnable settled) {}
+
+    /**
+     * Copies the live records in the background, and completes when no file holds a record that was deleted before this
+     * call. It fails, and the store stays usable, if there is no room for the copy. Thread-safe.
+     */
+    default CompletableFuture<?> purge() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** A number that changes while a purge advances. May block. */
+    default long purgeProgress() throws IOException {
+        return 0;
+    }
 
     /** Synced writes since it was opened. */
     long syncs();

@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.order.clocks;
 
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Membership.Member;
 import io.concordat.config.internal.FaultModel;
@@ -21,7 +20,7 @@ public interface GroupClock {
     /** {@code lastDate}: see {@link ClusterClock#logged}. */
     static GroupClock of(ClusterClock cluster, HostSetup epoch, long lastDate) {
         Clock own = epoch.runtime().clock();
-        if (EpochSettings.decode(epoch.settings()).revision() < Revisions.CLUSTER_CLOCK) {
+        if (epoch.epoch().revision() < Revisions.CLUSTER_CLOCK) {
             return () -> Dates.exactly(own.wallMillis());
         }
         cluster.logged(lastDate);

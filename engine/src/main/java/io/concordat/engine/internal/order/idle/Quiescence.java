@@ -2,7 +2,6 @@ package io.concordat.engine.internal.order.idle;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Hash;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Membership;
 import io.concordat.config.internal.FaultModel;
@@ -48,7 +47,7 @@ public final class Quiescence {
         this.unoccupied = unoccupied;
         this.wake = wake;
         this.heartbeats = heartbeats;
-        this.needsAll = EpochSettings.decode(context.setup().settings()).revision() < Revisions.SLEEP_WITH_QUORUM;
+        this.needsAll = context.setup().epoch().revision() < Revisions.SLEEP_WITH_QUORUM;
     }
 
     /** Before a step: gives the protocol the shared heartbeats that it has missed. Returns whether it has slept. */

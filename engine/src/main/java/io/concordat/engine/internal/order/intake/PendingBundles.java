@@ -2,9 +2,6 @@ package io.concordat.engine.internal.order.intake;
 
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
-import io.concordat.batch.internal.AdmittedForward;
-import io.concordat.batch.internal.OverlapsProposals;
-import io.concordat.batch.internal.RequestWatcher;
 import io.concordat.batch.internal.Work;
 import io.concordat.change.internal.UnexecutedCommands;
 import io.concordat.engine.HostSetup;
@@ -121,7 +118,7 @@ public final class PendingBundles {
     }
 
     /** Within a step. */
-    public void forwarded(AdmittedForward forward) {
+    public void forwarded(Effect.Forwarded forward) {
         Entry entry = leads() ? forwards.admit(forward.member(), forward.bundle(), replica.now()) : null;
         if (entry != null) {
             queue.add(entry);
@@ -134,8 +131,8 @@ public final class PendingBundles {
         clients.divideCapacity();
         if (!leads()) {
             custody.follow(lastStep);
-        } else if (protocol instanceof OverlapsProposals limited) {
-            limited.overlap(window.overlap.depth(clock.monotonicNanos()));
+        } else {
+            protocol.overlap(window.overlap.depth(clock.monotonicNanos()));
         }
     }
 
@@ -242,9 +239,8 @@ public final class PendingBundles {
     /** Refuses bundles that have waited too long. {@code thinLinks}: as in {@link WorkWindow#tick}. */
     public void tick(long now, boolean thinLinks) {
         window.tick(now, thinLinks);
-        if (protocol instanceof RequestWatcher watcher) {
-            watcher.fullBatch(window.fullBatch(Integer.MAX_VALUE));
-        }
+        Work full = window.fullBatch(Integer.MAX_VALUE);
+        protocol.fullBatch(full.commands(), full.bytes());
         clients.refuseLate(queue.expire(now));
     }
 

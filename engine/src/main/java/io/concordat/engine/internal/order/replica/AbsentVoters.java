@@ -12,7 +12,6 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.TrimsLog;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,7 +38,7 @@ final class AbsentVoters {
 
     private final LogBudget budget;
 
-    /** See {@link TrimsLog#trimLog}. */
+    /** See {@link Protocol#trimLog}. */
     private final LogTail earlier;
 
     private long keptAfter;
@@ -139,10 +138,8 @@ final class AbsentVoters {
         }
         keptAfter = needed;
         // Until the next snapshot, because the protocol may need the entries a little longer. So may a repair.
-        if (releasedAt == snapshots.snapshotIndex()
-                && !parts.standing.needsRepair()
-                && protocol instanceof TrimsLog log) {
-            log.trimLog(earlier);
+        if (releasedAt == snapshots.snapshotIndex() && !parts.standing.needsRepair()) {
+            protocol.trimLog(earlier);
         }
     }
 

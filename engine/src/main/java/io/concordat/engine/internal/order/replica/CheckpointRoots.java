@@ -5,8 +5,6 @@ import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
-import io.concordat.runtime.internal.SignsCheckpoints;
-import org.jspecify.annotations.Nullable;
 
 /** Gives a protocol the state hashes for its checkpoints, and tells it which it may sign. Confined to the loop. */
 final class CheckpointRoots {
@@ -14,20 +12,18 @@ final class CheckpointRoots {
 
     private final Applier applier;
     private final ReplicaLoop replica;
-    private final @Nullable SignsCheckpoints signer;
+    private final Protocol protocol;
 
     CheckpointRoots(Applier applier, ReplicaLoop replica, Protocol protocol) {
         this.applier = applier;
         this.replica = replica;
-        this.signer = protocol instanceof SignsCheckpoints signs ? signs : null;
+        this.protocol = protocol;
         compared();
     }
 
     /** Fingerprints have been compared. */
     void compared() {
-        if (signer != null) {
-            signer.stateConfirmedAt(applier.divergence.confirmedIndex());
-        }
+        protocol.stateConfirmedAt(applier.divergence.confirmedIndex());
     }
 
     /**
@@ -40,21 +36,11 @@ final class CheckpointRoots {
                 applier.hasher.hash(frozen, FrozenGroup::content, content -> {
                     applier.blocking.checkpoint(content != null);
                     if (content != null) {
-                        replica.post(
-                                () -> report(new Event.RootRead(index, content.root(), content.bytes()), signable));
+                        replica.post(() ->
+                                replica.step(new Event.RootRead(index, content.root(), content.bytes(), signable)));
                     }
                 });
             }
         });
-    }
-
-    /** A member that signs nothing still needs its hashes, to move its window with the proofs of the others. */
-    private void report(Event.RootRead root, boolean signable) {
-        if (signer != null) {
-            signer.withholdCheckpoints(!signable);
-        }
-        if (signer != null || signable) {
-            replica.step(root);
-        }
     }
 }

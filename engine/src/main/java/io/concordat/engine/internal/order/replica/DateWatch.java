@@ -32,7 +32,8 @@ final class DateWatch {
         this.context = context;
         this.checking = protocol instanceof ChecksDates checks ? checks : null;
         this.clock = context.newGroupClock();
-        this.toleranceMillis = DateTolerance.millis(context.setup().settings());
+        this.toleranceMillis = DateTolerance.millis(
+                context.setup().settings(), context.setup().epoch().revision());
         context.conditions().warn(Condition.DATE_REFUSED, null);
     }
 

@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.batch.internal.AdmittedForward;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.execution.apply.Applier;
@@ -106,11 +105,12 @@ final class EffectRunner implements Effect.Visitor {
 
     @Override
     public void on(Effect.Send effect) {
-        if (effect.message() instanceof AdmittedForward forward) {
-            bundles.forwarded(forward);
-        } else {
-            sends.add(effect);
-        }
+        sends.add(effect);
+    }
+
+    @Override
+    public void on(Effect.Forwarded effect) {
+        bundles.forwarded(effect);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.LeaderOrder;
 import io.concordat.change.internal.LeaderPriorities;
@@ -60,7 +59,7 @@ final class LeaderPlacement {
         this.admin = admin;
         this.moves = context.parts().moves;
         HostSetup setup = context.setup();
-        EpochStart epoch = EpochSettings.decode(setup.settings());
+        EpochStart epoch = setup.epoch();
         // Under PBFT a move could return to a primary that the others have replaced for good reason.
         boolean stay = context.everyMember() || !context.votes() || epoch.revision() < Revisions.LEADER_PRIORITIES;
         this.waitNanos = stay ? 0 : setup.settings().durationNanos(LeaderPriorities.MOVE_AFTER, "10s");
@@ -81,11 +80,11 @@ final class LeaderPlacement {
 
     private void rank() {
         HostSetup setup = context.setup();
-        EpochStart epoch = EpochSettings.decode(setup.settings());
+        EpochStart epoch = setup.epoch();
         int own = epoch.priorities().of(setup.self());
         spreads = hasManyGroups();
         order = waitNanos != 0 && (spreads || !epoch.priorities().byNode().isEmpty())
-                ? LeaderOrder.of(setup.genesis(), context.groupId(), setup.settings())
+                ? LeaderOrder.of(setup.genesis(), context.groupId(), setup.epoch())
                 : List.of();
         wanted = order.stream()
                 .takeWhile(node -> node != setup.self())

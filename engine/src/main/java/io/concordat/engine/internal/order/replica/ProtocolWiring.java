@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Rotation;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Envelope;
@@ -13,33 +12,35 @@ import io.concordat.engine.internal.context.SharedByGroups;
 import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.order.peers.PeerTraffic;
+import io.concordat.protocol.EpochTerms;
+import io.concordat.protocol.PeerAccounts;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.ConfigurationAt;
 import io.concordat.protocol.SnapshotMark;
-import io.concordat.runtime.internal.ChargesPeers;
+import io.concordat.protocol.internal.GroupAccounts;
 import java.util.List;
 
 /** Tells the protocol of a replica where it starts, and with which keys its messages are checked. */
 final class ProtocolWiring {
     private ProtocolWiring() {}
 
-    /** A member without a vote runs a {@link Learner}. */
-    static Protocol start(ReplicaContext context, ReplicaStart start) {
-        ProtocolFactory factory = context.setup().protocol();
-        ProtocolStart state = protocolStart(context, start);
-        Protocol protocol = context.votes()
-                ? factory.start(state)
-                : new Learner(state, context.history(), factory.proofs(), context.verifier());
-        if (protocol instanceof ChargesPeers charging) {
-            SharedByGroups shared = context.parts().node.shared();
-            charging.chargeTo(peer -> shared.peer(peer).account);
-        }
-        return protocol;
+    static GroupAccounts accounts(ReplicaContext context) {
+        SharedByGroups shared = context.parts().node.shared();
+        return new GroupAccounts(peer -> shared.peer(peer).account);
     }
 
-    private static ProtocolStart protocolStart(ReplicaContext context, ReplicaStart start) {
+    /** A member without a vote runs a {@link Learner}. */
+    static Protocol start(ReplicaContext context, ReplicaStart start, PeerAccounts accounts) {
+        ProtocolFactory factory = context.setup().protocol();
+        ProtocolStart state = protocolStart(context, start, accounts);
+        return context.votes()
+                ? factory.start(state)
+                : new Learner(state, context.history(), factory.proofs(), context.verifier());
+    }
+
+    private static ProtocolStart protocolStart(ReplicaContext context, ReplicaStart start, PeerAccounts accounts) {
         OpenedLog log = context.opened();
         SnapshotMark state = ReplicaStart.protocolSnapshot(start.log(), start.restored());
         long boundary = context.boundary().index();
@@ -64,11 +65,19 @@ final class ProtocolWiring {
                 log.lastProposedNanos(),
                 context.incarnations().incarnation(),
                 log.log().nextIoSeq(),
-                first ? settings : ProtocolStart.ofEpoch(settings, boundary + 1, start.firstLeader()),
+                settings,
                 context.limits(),
                 context.setup().runtime().random().split(),
                 context.counters().counting(context.setup().signer()),
-                start.ownMessages());
+                start.ownMessages(),
+                terms(context, first ? 1 : boundary + 1),
+                first ? 0 : start.firstLeader(),
+                accounts);
+    }
+
+    private static EpochTerms terms(ReplicaContext context, long firstIndex) {
+        HostSetup setup = context.setup();
+        return setup.epoch().terms(setup.genesis(), context.groupId(), firstIndex);
     }
 
     /** Checks the messages of this epoch, and hands them to {@code receiver}. */
@@ -82,7 +91,8 @@ final class ProtocolWiring {
                 keys::maySend,
                 setup.signing(),
                 setup.genesis(),
-                ProtocolStart.ofEpoch(setup.settings(), context.boundary().index() + 1, 0));
+                setup.settings(),
+                terms(context, context.boundary().index() + 1));
         return new PeerTraffic.Gate(
                 context.groupContext(),
                 keys,
@@ -93,8 +103,7 @@ final class ProtocolWiring {
                         setup.limits(),
                         protocol.relevance()),
                 setup.signing() ? context.counters().counting(setup.signer()) : null,
-                OldEpochRules.sharesSignatures(
-                        EpochSettings.decode(setup.settings()).revision()),
+                OldEpochRules.sharesSignatures(setup.epoch().revision()),
                 receiver);
     }
 }

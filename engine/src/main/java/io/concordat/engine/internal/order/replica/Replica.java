@@ -43,10 +43,9 @@ import io.concordat.protocol.Message;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.Protocol.Role;
+import io.concordat.protocol.internal.GroupAccounts;
 import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.runtime.internal.ChargesPeers;
 import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.ResizableCache;
 import io.concordat.transport.Transport;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.List;
@@ -68,6 +67,7 @@ public final class Replica extends ReplicaLoop {
     public final Applier applier;
     private final Listener listener;
     private final Clock clock;
+    private final GroupAccounts accounts;
     private final Protocol protocol;
     private final Effects effects = new Effects();
     private final AdminRequests admin;
@@ -134,7 +134,8 @@ public final class Replica extends ReplicaLoop {
         this.context = context;
         this.listener = listener;
         this.clock = context.clock();
-        this.protocol = ProtocolWiring.start(context, start);
+        this.accounts = ProtocolWiring.accounts(context);
+        this.protocol = ProtocolWiring.start(context, start, accounts);
         this.dates = new DateWatch(context, protocol);
         this.admin = new AdminRequests(
                 this,
@@ -206,9 +207,7 @@ public final class Replica extends ReplicaLoop {
     }
 
     private void resizeCache() {
-        if (protocol instanceof ResizableCache cache) {
-            cache.resizeCache(context.shares().cacheBytes());
-        }
+        protocol.resizeCache(context.shares().cacheBytes());
     }
 
     private void received(int from, Message message, Runnable taken) {
@@ -425,9 +424,7 @@ public final class Replica extends ReplicaLoop {
         ticker.stop();
         placement.cancelTimer();
         peers.close();
-        if (protocol instanceof ChargesPeers charging) {
-            charging.releaseCharges();
-        }
+        accounts.release();
         snapshots.stop();
         repair.abandon();
         gate.release();

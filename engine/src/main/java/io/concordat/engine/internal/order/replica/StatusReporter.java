@@ -14,7 +14,6 @@ import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.order.intake.Backpressure;
 import io.concordat.protocol.Protocol;
 import io.concordat.runtime.Budget;
-import io.concordat.runtime.internal.CertificateFacts;
 import io.concordat.runtime.internal.ControlCharacters;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
@@ -124,9 +123,7 @@ final class StatusReporter {
 
     private void send(ClientConnection to, long id, Protocol.Status current, @Nullable Hashed hashed) {
         StatusReply.Builder reply = metrics(current).setId(id);
-        if (context.setup().facts() instanceof CertificateFacts facts) {
-            facts.certificates().ifPresent(reply::setCertificates);
-        }
+        context.setup().facts().certificates().ifPresent(reply::setCertificates);
         if (hashed != null) {
             reply.setStateHash(ClientFrames.wrap(hashed.root().bytes())).setStateIndex(hashed.index());
         }

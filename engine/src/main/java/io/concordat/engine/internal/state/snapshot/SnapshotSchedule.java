@@ -2,7 +2,7 @@ package io.concordat.engine.internal.state.snapshot;
 
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.FrozenState;
@@ -26,12 +26,10 @@ public final class SnapshotSchedule {
     private boolean endsInterval;
 
     /** {@code stride}: one that is due waits for the next multiple of this index. */
-    public SnapshotSchedule(Settings settings, int stride, Pace since) {
+    public SnapshotSchedule(EpochStart epoch, int stride, Pace since) {
+        Settings settings = epoch.settings();
         this.stride = stride;
-        this.entriesPerCommand = OldEpochRules.waitsForACommandPerEntry(
-                        EpochSettings.decode(settings).revision())
-                ? 1
-                : 2;
+        this.entriesPerCommand = OldEpochRules.waitsForACommandPerEntry(epoch.revision()) ? 1 : 2;
         this.everyBytes = intervalBytes(settings);
         this.everyCommands = settings.number("snapshot.every-commands", 200_000, 1, Long.MAX_VALUE);
         this.pace = since;

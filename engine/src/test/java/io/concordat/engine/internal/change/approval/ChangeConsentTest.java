@@ -11,6 +11,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
 import io.concordat.change.internal.Revisions;
@@ -107,7 +108,7 @@ class ChangeConsentTest implements ChangeConsent.Readiness {
                 cluster,
                 null,
                 true,
-                Settings.NONE,
+                EpochStart.PLAIN,
                 Limits.DEFAULTS,
                 null,
                 groups,

@@ -9,17 +9,20 @@ import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
+import io.concordat.protocol.EpochTerms;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.ProofRules;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolStart;
+import io.concordat.protocol.internal.GroupAccounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -59,7 +62,10 @@ class LearnerTest {
                 Limits.DEFAULTS,
                 null,
                 null,
-                List.of());
+                List.of(),
+                new EpochTerms(Revisions.OLDEST, 1, List.of()),
+                0,
+                GroupAccounts.alone(Limits.DEFAULTS));
     }
 
     private void receives(int voter, LogEntry entry, Bytes certificate) {
@@ -193,7 +199,7 @@ class LearnerTest {
         }
 
         @Override
-        public Audit examine(ProofContext context, int self, LogTail boundary) {
+        public Audit examine(ProofContext context, int self, LogTail boundary, List<Integer> leaderOrder) {
             throw new UnsupportedOperationException();
         }
 

@@ -3,8 +3,8 @@ package io.concordat.engine.internal.execution.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.GroupLimits;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.StateLimit;
 import io.concordat.engine.internal.execution.StateUse;
 import io.concordat.memory.internal.GroupUse;
@@ -18,7 +18,7 @@ class RoomWatchTest {
         StateUse little = new StateUse(1_000, new StateLimit(GroupLimits.STATE, 1 << 20));
         RoomWatch watch = new RoomWatch(
                 "main",
-                Settings.NONE,
+                EpochStart.PLAIN,
                 little,
                 List.of(little),
                 Map.of("etcd.bytes", 900L, "etcd.quota-bytes", 1L << 19));
@@ -32,7 +32,7 @@ class RoomWatchTest {
     @Test
     void anEtcdStoreWarnsOfItsQuotaWhileItsGroupHasRoom() {
         StateUse little = new StateUse(1_000, new StateLimit(GroupLimits.STATE, 1 << 20));
-        RoomWatch watch = new RoomWatch("main", Settings.NONE, little, List.of(little), Map.of());
+        RoomWatch watch = new RoomWatch("main", EpochStart.PLAIN, little, List.of(little), Map.of());
 
         watch.refresh(little, List.of(little), Map.of("etcd.bytes", 900L, "etcd.quota-bytes", 1_024L));
         assertThat(watch.warning()).contains("group main uses 87%", "1KiB (etcd.quota)");
@@ -50,7 +50,7 @@ class RoomWatchTest {
                 new StateUse(80, share, Bytes.fromHex("bb")),
                 new StateUse(79, share, Bytes.fromHex("cc")));
 
-        assertThat(new RoomWatch("main", Settings.NONE, little, keys, Map.of()).warning())
+        assertThat(new RoomWatch("main", EpochStart.PLAIN, little, keys, Map.of()).warning())
                 .contains("client key aa uses 99% and client key bb uses 80% of its limit");
     }
 }

@@ -8,8 +8,8 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineSource;
@@ -72,7 +72,7 @@ class ReaderQueueTest {
                 name -> GroupMachine.empty(
                         ContractNode.MAIN,
                         Limits.DEFAULTS,
-                        Settings.NONE,
+                        EpochStart.PLAIN,
                         new MachineSource(Empty::new, new MachineCalls(name), false)));
         return new Job(machine, key, isLong);
     }

@@ -3,8 +3,8 @@ package io.concordat.engine.internal.order.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.SharedByGroups;
 import io.concordat.engine.internal.order.replica.StepStage;
@@ -30,7 +30,7 @@ class PeerInboxTest implements Flow {
             Bytes.EMPTY,
             null,
             true,
-            Settings.NONE,
+            EpochStart.PLAIN,
             Limits.DEFAULTS,
             null,
             IntStream.range(0, GROUPS)

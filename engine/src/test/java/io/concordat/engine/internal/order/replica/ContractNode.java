@@ -9,10 +9,10 @@ import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
-import io.concordat.config.Settings;
 import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
@@ -107,7 +107,7 @@ public final class ContractNode {
                 CLUSTER,
                 GENESIS,
                 true,
-                Settings.NONE,
+                EpochStart.PLAIN,
                 limits,
                 protocols,
                 List.of(

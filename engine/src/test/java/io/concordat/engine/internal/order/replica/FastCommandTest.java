@@ -13,9 +13,9 @@ import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Handover;
 import io.concordat.config.Limits;
-import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.FixedEpoch;
 import io.concordat.engine.internal.context.ConfirmedStates;
@@ -74,7 +74,7 @@ class FastCommandTest {
                 ContractNode.CLUSTER,
                 ContractNode.GENESIS,
                 false,
-                Settings.NONE,
+                EpochStart.PLAIN,
                 Limits.DEFAULTS,
                 new ScriptedProtocol.Factory(""),
                 List.of(group),

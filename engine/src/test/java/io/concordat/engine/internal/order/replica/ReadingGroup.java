@@ -15,7 +15,6 @@ import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.change.internal.RightsTable;
@@ -172,11 +171,9 @@ final class ReadingGroup {
         RightsTable rights = RightsTable.NONE.with(
                 client.clientKey(), List.of(new RightsTable.Grant(0, Bytes.utf8("public"), true)));
         EpochStart epoch = new EpochStart(
+                settings,
                 Revisions.NEWEST,
-                0,
                 plain.stateBytes(),
-                0,
-                plain.firstIndex(),
                 0,
                 rights,
                 plain.priorities(),
@@ -188,7 +185,7 @@ final class ReadingGroup {
                 ContractNode.CLUSTER,
                 ContractNode.GENESIS,
                 false,
-                EpochSettings.encode(epoch, settings),
+                epoch,
                 limits,
                 new ScriptedProtocol.Factory(""),
                 List.of(new HostSetup.HostedGroup(0, "main", machines)),

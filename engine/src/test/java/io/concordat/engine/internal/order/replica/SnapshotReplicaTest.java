@@ -8,6 +8,7 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
@@ -54,7 +55,7 @@ class SnapshotReplicaTest {
                 ContractNode.CLUSTER,
                 ContractNode.GENESIS,
                 false,
-                OFTEN,
+                EpochStart.PLAIN.withSettings(OFTEN),
                 Limits.DEFAULTS,
                 order,
                 List.of(new HostSetup.HostedGroup(0, "main", this::machine)),

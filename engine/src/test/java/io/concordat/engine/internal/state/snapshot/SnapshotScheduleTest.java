@@ -6,7 +6,6 @@ import io.concordat.batch.Batch;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.state.FrozenState;
@@ -27,7 +26,7 @@ class SnapshotScheduleTest {
     }
 
     private static List<Long> due(int stride, Pace since, FrozenState state) {
-        SnapshotSchedule schedule = new SnapshotSchedule(OFTEN, stride, since);
+        SnapshotSchedule schedule = new SnapshotSchedule(EpochStart.PLAIN.withSettings(OFTEN), stride, since);
         List<Long> indexes = new ArrayList<>();
         for (long index = 1; index <= 20; index++) {
             if (schedule.executed(new LogEntry(0, Hash.ZERO, Batch.of(index, index, 0, List.of())), state)) {
@@ -56,7 +55,7 @@ class SnapshotScheduleTest {
         assertThat(due(1, new Pace(large.bytes(), 0), large)).containsExactly(1L);
         assertThat(due(1, new Pace(0, 17), large)).containsExactly(1L);
 
-        Settings sixth = EpochSettings.encode(EpochStart.PLAIN.withRevision(6), OFTEN);
+        EpochStart sixth = EpochStart.PLAIN.withRevision(6).withSettings(OFTEN);
         LogEntry entry = new LogEntry(0, Hash.ZERO, Batch.of(1, 1, 0, List.of()));
         assertThat(new SnapshotSchedule(sixth, 1, new Pace(0, 7)).executed(entry, large))
                 .isFalse();

@@ -25,7 +25,6 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
 import io.concordat.node.internal.directory.NodeKeys;
 import io.concordat.node.internal.meters.MeterBindings;
-import io.concordat.runtime.internal.CertificateFacts;
 import io.concordat.runtime.internal.FallbackObserver;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.wire.ClientWire.StatusReply;
@@ -263,11 +262,10 @@ public abstract class HostedNode implements Node, MemberIdentity {
         SortedMap<String, StatusReply> metrics = new TreeMap<>();
         host.groups().forEach((number, name) -> metrics.put(name, host.metrics(number)));
         // The host leaves them out, because every gauge of every group reads its metrics.
-        if (setup.facts() instanceof CertificateFacts facts) {
-            facts.certificates()
-                    .ifPresent(own -> metrics.replaceAll((name, status) ->
-                            status.toBuilder().setCertificates(own).build()));
-        }
+        setup.facts()
+                .certificates()
+                .ifPresent(own -> metrics.replaceAll((name, status) ->
+                        status.toBuilder().setCertificates(own).build()));
         return metrics;
     }
 }

@@ -100,7 +100,7 @@ public final class NetworkEpochs extends NodeEpochs {
                 own.cluster(),
                 own.genesis(),
                 own.signing(),
-                own.settings(),
+                own.epoch(),
                 own.limits(),
                 own.protocol(),
                 own.groups(),

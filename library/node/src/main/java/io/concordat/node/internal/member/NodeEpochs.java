@@ -7,7 +7,6 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.LocalOverrides;
 import io.concordat.config.Limits;
@@ -183,13 +182,14 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
                         watched(group, parts.stores().bind(group.name(), machines)),
                         keepsChanges(group) && !newest().hasRemoved(group.id()) ? feedOf(group) : null));
             }
-            Settings settings = LocalOverrides.beside(EpochSettings.of(configuration), parts.own());
+            EpochStart epoch = EpochStart.of(configuration)
+                    .withSettings(LocalOverrides.beside(configuration.settings(), parts.own()));
             Limits limits = ConfigKeys.limits(configuration.settings());
             double share = bufferShare(heapOf(configuration));
             if (share < 1) {
                 long pending = (long) (share * groups.size() * limits.pendingBytes());
                 long ofNode = Math.max(pending, limits.pendingBytes());
-                settings = EpochSettings.encode(EpochStart.of(configuration).withPendingOfNode(ofNode), settings);
+                epoch = epoch.withPendingOfNode(ofNode);
                 limits = limits.with(Map.of("entryCacheBytes", (int) (share * limits.entryCacheBytes())));
             }
             return new HostSetup(
@@ -197,7 +197,7 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
                     known.cluster(),
                     configuration.membership(),
                     configuration.settings().flag("signatures", true),
-                    settings,
+                    epoch,
                     limits,
                     Protocols.named(configuration.roster().protocol()),
                     groups,

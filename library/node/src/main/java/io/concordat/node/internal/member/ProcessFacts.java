@@ -4,8 +4,6 @@ import com.sun.management.OperatingSystemMXBean;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.execution.usage.NodeUsage;
 import io.concordat.net.NettyTransport;
-import io.concordat.runtime.internal.CertificateFacts;
-import io.concordat.runtime.internal.ReaderFacts;
 import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
@@ -14,7 +12,7 @@ import java.util.function.LongSupplier;
 
 /** What the status reports of the process around a node. */
 record ProcessFacts(boolean tls, LastingParts parts, LongSupplier spareHeap, NodeUsage usage)
-        implements HostSetup.NodeFacts, CertificateFacts, NodeUsage.Facts, ReaderFacts {
+        implements HostSetup.NodeFacts {
     @Override
     public Optional<CertificateStatus> certificates() {
         return parts.transport() instanceof NettyTransport network

@@ -1,6 +1,5 @@
 package io.concordat.simulation.internal.byzantine;
 
-import io.concordat.batch.internal.AdmittedForward;
 import io.concordat.engine.HostSetup;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -56,7 +55,7 @@ public final class ByzantineHosts {
                 setup.cluster(),
                 setup.genesis(),
                 setup.signing(),
-                setup.settings(),
+                setup.epoch(),
                 setup.limits(),
                 protocol,
                 setup.groups(),
@@ -179,7 +178,7 @@ public final class ByzantineHosts {
                 correct.step(clock(now), changed, effects);
             }
             for (Effect effect : effects.list()) {
-                if (effect instanceof Effect.Send send && !(send.message() instanceof AdmittedForward)) {
+                if (effect instanceof Effect.Send send) {
                     send(0, send);
                 } else {
                     flush(out);

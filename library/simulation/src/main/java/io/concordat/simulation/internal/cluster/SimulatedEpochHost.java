@@ -6,7 +6,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
@@ -92,7 +92,7 @@ final class SimulatedEpochHost implements EpochHost {
                 world.context.cluster(),
                 configuration.membership(),
                 true,
-                EpochSettings.of(configuration),
+                EpochStart.of(configuration),
                 limits(configuration),
                 node.observe(configuration),
                 configuration.groups().stream()
@@ -123,7 +123,7 @@ final class SimulatedEpochHost implements EpochHost {
                 setup.cluster(),
                 setup.genesis(),
                 setup.signing(),
-                setup.settings(),
+                setup.epoch(),
                 setup.limits(),
                 setup.protocol(),
                 setup.groups(),

@@ -236,7 +236,9 @@ public final class FaultInjector {
         long day = 24 * 3_600_000;
         cluster.clocks.jump(node.number, node.clock, random.between(-day, day));
         if (cluster.first().revision() < Revisions.CLUSTER_CLOCK
-                && DateTolerance.millis(cluster.first().settings()) != DateTolerance.OFF) {
+                && DateTolerance.millis(
+                                cluster.first().settings(), cluster.first().revision())
+                        != DateTolerance.OFF) {
             // Such a member does not vote, so lasting jumps would soon leave nothing else to test.
             context.later(500, 4_000, () -> node.clock.setWall(cluster.dateMillis()));
         }

@@ -5,7 +5,7 @@ import static io.concordat.simulation.internal.faults.FaultContext.MILLI;
 import io.concordat.api.Condition;
 import io.concordat.api.Outcome;
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.LeaderOrder;
 import io.concordat.change.internal.Rotation;
 import io.concordat.error.ErrorCode;
@@ -134,7 +134,7 @@ public final class GreyEpisode {
                 || Rotation.intervalNanos(first.settings()) == Long.MAX_VALUE) {
             return false;
         }
-        List<Integer> primaries = LeaderOrder.of(first.membership(), SimulatedCluster.GROUP, EpochSettings.of(first));
+        List<Integer> primaries = LeaderOrder.of(first.membership(), SimulatedCluster.GROUP, EpochStart.of(first));
         return cluster.nodes.stream()
                 .filter(node -> node.number != broken.number)
                 .anyMatch(node -> primaries.get((int) (node.monitor.term() % primaries.size())) == broken.number);

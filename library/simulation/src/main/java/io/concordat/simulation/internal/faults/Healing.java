@@ -3,7 +3,7 @@ package io.concordat.simulation.internal.faults;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.LeaderOrder;
 import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.change.internal.Revisions;
@@ -123,7 +123,7 @@ public final class Healing {
     public void awaitWantedLeader() {
         Configuration newest = cluster.epochs.newest();
         LeaderPriorities priorities = LeaderPriorities.of(newest.settings(), newest.roster());
-        List<Integer> order = LeaderOrder.of(newest.membership(), group, EpochSettings.of(newest));
+        List<Integer> order = LeaderOrder.of(newest.membership(), group, EpochStart.of(newest));
         Predicate<SimulatedNode> wanted = node -> newest.roster().byzantine()
                 ? node.number == order.get((int) (node.monitor(group).term() % order.size()))
                 : priorities.of(node.number) == priorities.of(order.get(0));

@@ -1,7 +1,7 @@
 package io.concordat.simulation.internal.faults;
 
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.LeaderOrder;
 import io.concordat.protocol.Protocol;
 import io.concordat.simulation.internal.clients.OpenLoad;
@@ -90,7 +90,7 @@ public final class ProgressWatch {
     /** PBFT replaces a primary that is much slower than its backups. A slow leader of Raft must stay. */
     private boolean hasSlowPrimary(int group, long view) {
         Configuration first = cluster.first();
-        List<Integer> primaries = LeaderOrder.of(first.membership(), group, EpochSettings.of(first));
+        List<Integer> primaries = LeaderOrder.of(first.membership(), group, EpochStart.of(first));
         SimulatedNode primary = cluster.node(primaries.get((int) (view % primaries.size())));
         return cluster.plan.protocol.name().equals("pbft")
                 && primary.cpu().filter(MachineCpu::isSlow).isPresent();

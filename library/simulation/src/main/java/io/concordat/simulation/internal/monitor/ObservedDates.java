@@ -4,7 +4,6 @@ import io.concordat.batch.Batch;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Hash;
 import io.concordat.change.internal.DateTolerance;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Revisions;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.internal.Announcement;
@@ -30,8 +29,9 @@ final class ObservedDates {
         this.own = own;
         this.node = start.self();
         this.context = start.context();
-        this.ofCluster = EpochSettings.decode(start.settings()).revision() >= Revisions.CLUSTER_CLOCK;
-        this.toleranceMillis = pbft ? DateTolerance.millis(start.settings()) : DateTolerance.OFF;
+        this.ofCluster = start.epoch().revision() >= Revisions.CLUSTER_CLOCK;
+        this.toleranceMillis =
+                pbft ? DateTolerance.millis(start.settings(), start.epoch().revision()) : DateTolerance.OFF;
     }
 
     void stepped(Event event) {

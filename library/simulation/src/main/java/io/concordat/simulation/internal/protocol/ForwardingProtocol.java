@@ -1,37 +1,20 @@
 package io.concordat.simulation.internal.protocol;
 
 import io.concordat.batch.LogEntry;
-import io.concordat.batch.internal.OverlapsProposals;
-import io.concordat.batch.internal.RequestWatcher;
-import io.concordat.batch.internal.Work;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
-import io.concordat.runtime.internal.ChargesPeers;
 import io.concordat.runtime.internal.ChecksDates;
-import io.concordat.runtime.internal.PeerAccount;
-import io.concordat.runtime.internal.ResizableCache;
-import io.concordat.runtime.internal.SignsCheckpoints;
-import io.concordat.runtime.internal.TrimsLog;
 import java.util.List;
 import java.util.Set;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards every method that the engine calls. A decorator that implemented {@link Protocol} directly would silently
  * replace the decorated protocol's behaviour with the interface's defaults.
  */
-public abstract class ForwardingProtocol
-        implements Protocol,
-                SignsCheckpoints,
-                ChargesPeers,
-                ChecksDates,
-                OverlapsProposals,
-                RequestWatcher,
-                ResizableCache,
-                TrimsLog {
+public abstract class ForwardingProtocol implements Protocol, ChecksDates {
     protected abstract Protocol delegate();
 
     @Override
@@ -121,16 +104,7 @@ public abstract class ForwardingProtocol
 
     @Override
     public void stateConfirmedAt(long index) {
-        if (delegate() instanceof SignsCheckpoints signer) {
-            signer.stateConfirmedAt(index);
-        }
-    }
-
-    @Override
-    public void withholdCheckpoints(boolean withholds) {
-        if (delegate() instanceof SignsCheckpoints signer) {
-            signer.withholdCheckpoints(withholds);
-        }
+        delegate().stateConfirmedAt(index);
     }
 
     @Override
@@ -150,16 +124,12 @@ public abstract class ForwardingProtocol
 
     @Override
     public void overlap(int proposals) {
-        if (delegate() instanceof OverlapsProposals limited) {
-            limited.overlap(proposals);
-        }
+        delegate().overlap(proposals);
     }
 
     @Override
-    public void fullBatch(Work most) {
-        if (delegate() instanceof RequestWatcher watcher) {
-            watcher.fullBatch(most);
-        }
+    public void fullBatch(long commands, long bytes) {
+        delegate().fullBatch(commands, bytes);
     }
 
     @Override
@@ -176,9 +146,7 @@ public abstract class ForwardingProtocol
 
     @Override
     public void trimLog(LogTail earlier) {
-        if (delegate() instanceof TrimsLog trimming) {
-            trimming.trimLog(earlier);
-        }
+        delegate().trimLog(earlier);
     }
 
     @Override
@@ -197,23 +165,7 @@ public abstract class ForwardingProtocol
     }
 
     @Override
-    public void chargeTo(IntFunction<PeerAccount> accounts) {
-        if (delegate() instanceof ChargesPeers charging) {
-            charging.chargeTo(accounts);
-        }
-    }
-
-    @Override
-    public void releaseCharges() {
-        if (delegate() instanceof ChargesPeers charging) {
-            charging.releaseCharges();
-        }
-    }
-
-    @Override
     public void resizeCache(int bytes) {
-        if (delegate() instanceof ResizableCache cache) {
-            cache.resizeCache(bytes);
-        }
+        delegate().resizeCache(bytes);
     }
 }

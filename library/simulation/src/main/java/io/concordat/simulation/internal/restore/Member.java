@@ -4,7 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.ChangeFeed;
@@ -129,7 +129,7 @@ final class Member {
                     known.cluster(),
                     configuration.membership(),
                     true,
-                    EpochSettings.of(configuration),
+                    EpochStart.of(configuration),
                     code.limits(configuration.settings()),
                     ServiceCode.protocol(configuration),
                     configuration.groups().stream()

@@ -5,11 +5,11 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
-import io.concordat.batch.internal.AdmittedForward;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
 import io.concordat.config.Settings;
@@ -26,6 +26,7 @@ import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.ConfigurationAt;
 import io.concordat.protocol.ProtocolStart.Recovery;
+import io.concordat.protocol.internal.GroupAccounts;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.runtime.Invariant;
 import io.concordat.simulation.Signatures;
@@ -124,7 +125,10 @@ public final class Twins {
                     SimulationPlan.LIMITS_OF_INIT,
                     new SeededRandom(member),
                     Signatures.HASHES.signer(member),
-                    List.of());
+                    List.of(),
+                    EpochStart.PLAIN.terms(membership, CONTEXT.group(), 1),
+                    0,
+                    GroupAccounts.alone(SimulationPlan.LIMITS_OF_INIT));
         }
 
         @Nullable
@@ -270,7 +274,7 @@ public final class Twins {
             }
 
             private void run(Effect effect) {
-                if (effect instanceof Effect.Send own && own.message() instanceof AdmittedForward forward) {
+                if (effect instanceof Effect.Forwarded forward) {
                     due.add(new Event.Proposed(++requests, number, List.of(forward.bundle())));
                 } else if (effect instanceof Effect.Send send) {
                     copies.stream()
@@ -286,7 +290,7 @@ public final class Twins {
                 } else if (effect instanceof Effect.ReadRoot root) {
                     LogEntry entry = log.get(root.index());
                     Hash hash = entry == null ? Hash.ZERO : entry.hash();
-                    due.add(new Event.RootRead(root.index(), Hash.of(hash.bytes()), 1));
+                    due.add(new Event.RootRead(root.index(), Hash.of(hash.bytes()), 1, true));
                 } else if (effect instanceof Effect.ReadLog read) {
                     due.add(new Event.LogRead(
                             read.token(),

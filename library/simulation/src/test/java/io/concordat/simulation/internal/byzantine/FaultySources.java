@@ -90,7 +90,7 @@ public final class FaultySources {
                     setup.cluster(),
                     setup.genesis(),
                     setup.signing(),
-                    setup.settings(),
+                    setup.epoch(),
                     setup.limits(),
                     setup.protocol(),
                     setup.groups(),

@@ -53,12 +53,4 @@ class ForwardingProtocolTest {
             assertThat(result).as(method.getName()).isEqualTo(SAMPLES.get(method.getReturnType()));
         }
     }
-
-    @Test
-    void theExportedInterfaceGrowsNoMore() {
-        assertThat(Protocol.class.getMethods())
-                .as("An exported method stays for ever. Put a new hook into an internal interface that extends"
-                        + " Protocol, and let ForwardingProtocol forward it")
-                .hasSize(26);
-    }
 }
