@@ -239,6 +239,14 @@ public sealed interface Effect {
         }
     }
 
+    /** This replica has refused a proposal of {@code primary} for its date, {@code wallMillis}. */
+    record Misdated(int primary, long wallMillis) implements Effect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.on(this);
+        }
+    }
+
     /** A fatal error: all groups of the node stop. */
     record Fatal(String reason) implements Effect {
         @Override
@@ -294,6 +302,8 @@ public sealed interface Effect {
         void on(ReportByzantine effect);
 
         void on(Dropped effect);
+
+        void on(Misdated effect);
 
         void on(Fatal effect);
     }

@@ -6,6 +6,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** An input of a protocol. */
 public sealed interface Event {
@@ -14,6 +15,17 @@ public sealed interface Event {
      * longer gap between two ticks means that the process was paused.
      */
     record Tick() implements Event {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.on(this);
+        }
+    }
+
+    /**
+     * The dates that hold for the next events; null while the node has none, as before the first such event. Only a
+     * protocol with {@link ProtocolFactory.ReplyRule#MATCHING} gets it, because only there a proposer is not trusted.
+     */
+    record WallClock(@Nullable Dates dates) implements Event {
         @Override
         public void accept(Visitor visitor) {
             visitor.on(this);
@@ -206,9 +218,11 @@ public sealed interface Event {
 
     void accept(Visitor visitor);
 
-    /** Has no default methods, so that a new event does not compile until it is handled. */
+    /** An event that every protocol can get has no default method, so that it cannot be overlooked. */
     interface Visitor {
         void on(Tick event);
+
+        default void on(WallClock event) {}
 
         void on(Received event);
 

@@ -5,11 +5,11 @@ import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.Hash;
 import io.concordat.change.internal.DateTolerance;
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.runtime.internal.ChecksDates;
-import io.concordat.runtime.internal.ChecksDates.Dates;
-import io.concordat.runtime.internal.ChecksDates.Misdated;
+import io.concordat.protocol.Dates;
+import io.concordat.protocol.Effect;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,29 +33,25 @@ final class DateBounds {
     /** By slot. */
     private final SortedMap<Long, Sight> sights = new TreeMap<>();
 
-    /**
-     * False within a wrapper that hides {@link ChecksDates} from the engine. Waiting for a date would stop the group.
-     */
-    private boolean shown;
+    private final Consumer<Effect> out;
 
     private @Nullable Dates dates;
-    private @Nullable Misdated misdated;
 
     /** {@code earliest}: of the range at that time; {@link Long#MAX_VALUE} if there was none. */
     private record Sight(Hash digest, long earliest) {}
 
-    DateBounds(long toleranceMillis) {
+    DateBounds(long toleranceMillis, Consumer<Effect> out) {
+        this.out = out;
         this.toleranceMillis = toleranceMillis;
     }
 
     void dates(@Nullable Dates now) {
-        shown = true;
         dates = now;
     }
 
     /** Without a date, this replica neither proposes nor judges. */
     boolean known() {
-        return dates != null || !shown;
+        return dates != null;
     }
 
     /** The date for a batch that this primary makes by itself. */
@@ -66,10 +62,6 @@ final class DateBounds {
     /** How long a proposal may be undecided before the primary sends an {@code Announcement} of it. */
     long unannouncedNanos() {
         return Math.min(LONGEST_UNANNOUNCED_MILLIS, toleranceMillis / 4) * NANOS_PER_MILLI;
-    }
-
-    void stepBegins() {
-        misdated = null;
     }
 
     /** The primary has named {@code digest} for the slot {@code index}, which is in the window. */
@@ -103,12 +95,7 @@ final class DateBounds {
         if (BatchDate.isDate(date) && date >= earliest - toleranceMillis && date <= range.latest() + toleranceMillis) {
             return null;
         }
-        misdated = new Misdated(proposal.signer(), date);
+        out.accept(new Effect.Misdated(proposal.signer(), date));
         return "its date is further off than " + DateTolerance.KEY;
-    }
-
-    @Nullable
-    Misdated misdated() {
-        return misdated;
     }
 }

@@ -71,7 +71,7 @@ final class PbftCore {
         this.view = new CurrentView(quorums, self, start.hardState().term(), PbftRecords.viewHadBegun(start));
         this.time = new TimeBounds(start.lastProposedNanos(), quorums.quorum(), config.idleBeatNanos());
         this.dates = new DateBounds(
-                DateTolerance.millis(start.settings(), start.epoch().revision()));
+                DateTolerance.millis(start.settings(), start.epoch().revision()), out::add);
         this.startedWithDecisions = start.tail().index() > 1;
         this.slots = new SlotWindow(config.window(), config.firstIndex());
         this.accounts = start.accounts();

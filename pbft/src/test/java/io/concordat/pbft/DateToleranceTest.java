@@ -13,9 +13,9 @@ import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.TestGroup.Flight;
 import io.concordat.pbft.internal.Announcement;
+import io.concordat.protocol.Dates;
+import io.concordat.protocol.Effect.Misdated;
 import io.concordat.protocol.Event;
-import io.concordat.runtime.internal.ChecksDates.Dates;
-import io.concordat.runtime.internal.ChecksDates.Misdated;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -157,7 +157,7 @@ class DateToleranceTest {
 
         group.deliver(proposal);
 
-        assertThat(group.member(2).protocol.misdated()).isEqualTo(new Misdated(1, NOON));
+        assertThat(group.member(2).misdated).containsExactly(new Misdated(1, NOON));
     }
 
     @Test
@@ -189,7 +189,7 @@ class DateToleranceTest {
     }
 
     @Test
-    void anEmptyProposalNeedsADateTooAndItsRefusalIsReportedForOneStep() {
+    void anEmptyProposalNeedsADateTooAndItsRefusalIsReportedOnce() {
         group.lose(flight -> true);
         group.member(1).step(new Event.Proposed(1, 0, List.of()));
         group.settle();
@@ -199,9 +199,8 @@ class DateToleranceTest {
                 .orElseThrow();
 
         group.deliver(proposal);
-        assertThat(group.member(2).protocol.misdated()).isEqualTo(new Misdated(1, 0));
         group.member(2).step(new Event.Tick());
-        assertThat(group.member(2).protocol.misdated()).isNull();
+        assertThat(group.member(2).misdated).containsExactly(new Misdated(1, 0));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.protocol.Dates;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogStart;
@@ -27,7 +28,6 @@ import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.internal.GroupAccounts;
 import io.concordat.runtime.HostRuntime.RandomSource;
-import io.concordat.runtime.internal.ChecksDates.Dates;
 import io.concordat.runtime.internal.PeerAccount;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,6 +67,8 @@ final class TestMember {
     /** Its wall clock, which stands still. */
     long wallMillis = DATE;
     /** What its node has read of the voters' clocks. */
+    final List<Effect.Misdated> misdated = new ArrayList<>();
+
     GroupAccounts accounts;
     /** The accounts of a node with further groups, for the peers that have not been charged yet. */
     IntFunction<PeerAccount> shared;
@@ -198,7 +200,7 @@ final class TestMember {
             return;
         }
         Effects effects = new Effects();
-        protocol.dates(dates.get());
+        protocol.step(group.now, new Event.WallClock(dates.get()), effects);
         protocol.step(group.now, event, effects);
         List.copyOf(effects.list()).forEach(this::run);
         if (event instanceof Event.Tick && !forwards.isEmpty() && protocol.proposable()) {
@@ -264,6 +266,8 @@ final class TestMember {
     private void note(Effect effect) {
         if (effect instanceof Effect.ReportByzantine report) {
             suspects.add(report);
+        } else if (effect instanceof Effect.Misdated refused) {
+            misdated.add(refused);
         } else if (effect instanceof Effect.RoleChanged change) {
             roles.add(change);
         } else if (effect instanceof Effect.InstallSnapshot install) {

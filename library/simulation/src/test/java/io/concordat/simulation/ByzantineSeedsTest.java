@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.config.Settings;
 import io.concordat.pbft.PbftFactory;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.Protocol;
+import io.concordat.protocol.ProtocolFactory;
+import io.concordat.protocol.ProtocolStart;
 import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
 import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import io.concordat.simulation.internal.byzantine.ByzantineKind;
@@ -103,6 +107,53 @@ class ByzantineSeedsTest {
         SimulationResult again = simulation.run(5);
         assertThat(again.traceHash()).isEqualTo(once.traceHash());
         assertThat(again.byzantine().byBehaviour()).isEqualTo(once.byzantine().byBehaviour());
+    }
+
+    @Test
+    void aWrapperThatPassesOnOnlyTheStepsCannotSwitchOffTheCheckOfDates() {
+        ProtocolFactory wrapped = new ProtocolFactory.Forwarding(new PbftFactory()) {
+            @Override
+            public Protocol start(ProtocolStart start) {
+                return new OnlySteps(super.start(start));
+            }
+        };
+        Simulation simulation = Simulation.of(wrapped)
+                .nodes(4)
+                .byzantine(1, "false-date")
+                .faults("none")
+                .settings(Settings.of(Map.of("pbft.date-tolerance", "5s")))
+                .time(Duration.ofSeconds(2));
+
+        SimulationReport report = Seeds.until(simulation, 1, 12, soFar -> refusedDates(soFar) > 0);
+
+        report.orThrow();
+        assertThat(refusedDates(report)).isPositive();
+    }
+
+    private static long refusedDates(SimulationReport report) {
+        return report.byzantine().byBehaviour().get("false-date").refused();
+    }
+
+    private record OnlySteps(Protocol inner) implements Protocol {
+        @Override
+        public void step(long now, Event event, Effects out) {
+            inner.step(now, event, out);
+        }
+
+        @Override
+        public Status status() {
+            return inner.status();
+        }
+
+        @Override
+        public boolean proposable() {
+            return inner.proposable();
+        }
+
+        @Override
+        public long proposableTime(long now) {
+            return inner.proposableTime(now);
+        }
     }
 
     private static Simulation with(int number, List<ByzantineBehaviour> behaviours) {

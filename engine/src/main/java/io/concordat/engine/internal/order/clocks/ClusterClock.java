@@ -2,8 +2,8 @@ package io.concordat.engine.internal.order.clocks;
 
 import io.concordat.batch.internal.BatchDate;
 import io.concordat.config.internal.FaultModel;
+import io.concordat.protocol.Dates;
 import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.runtime.internal.ChecksDates.Dates;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

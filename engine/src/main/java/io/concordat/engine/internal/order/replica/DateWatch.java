@@ -5,14 +5,13 @@ import io.concordat.change.internal.DateTolerance;
 import io.concordat.change.internal.LocalOverrides;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.order.clocks.GroupClock;
+import io.concordat.protocol.Dates;
 import io.concordat.protocol.Effect;
-import io.concordat.protocol.Protocol;
-import io.concordat.runtime.internal.ChecksDates;
-import io.concordat.runtime.internal.ChecksDates.Dates;
-import io.concordat.runtime.internal.ChecksDates.Misdated;
+import io.concordat.protocol.Event;
 import io.concordat.runtime.internal.Logs;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -22,38 +21,37 @@ final class DateWatch {
     private static final long REPEAT_NANOS = 600_000_000_000L;
 
     private final ReplicaContext context;
-    private final @Nullable ChecksDates checking;
+    private final boolean checks;
     private final GroupClock clock;
     private final long toleranceMillis;
     private @Nullable Dates dates;
     private long loggedAt = Long.MIN_VALUE;
 
-    DateWatch(ReplicaContext context, Protocol protocol) {
+    DateWatch(ReplicaContext context) {
         this.context = context;
-        this.checking = protocol instanceof ChecksDates checks ? checks : null;
+        this.checks = context.votes() && context.everyMember();
         this.clock = context.newGroupClock();
         this.toleranceMillis = DateTolerance.millis(
                 context.setup().settings(), context.setup().epoch().revision());
         context.conditions().warn(Condition.DATE_REFUSED, null);
     }
 
-    void beforeStep() {
-        if (checking != null) {
-            dates = clock.now();
-            checking.dates(dates);
-        }
+    /** The event that must precede the next step; null if the protocol has the present dates, or needs none. */
+    Event.@Nullable WallClock moved() {
+        Dates before = dates;
+        dates = checks ? clock.now() : null;
+        return Objects.equals(before, dates) ? null : new Event.WallClock(dates);
     }
 
     void afterStep(List<Effect> effects) {
-        if (checking == null || dates == null) {
+        if (dates == null) {
             return;
         }
-        Misdated refused = checking.misdated();
-        if (refused != null) {
-            report(refused, dates);
-        }
+
         for (Effect effect : effects) {
-            if (effect instanceof Effect.Apply apply && !apply.entries().isEmpty()) {
+            if (effect instanceof Effect.Misdated refused) {
+                report(refused, dates);
+            } else if (effect instanceof Effect.Apply apply && !apply.entries().isEmpty()) {
                 long date =
                         apply.entries().get(apply.entries().size() - 1).batch().wallMillis();
                 if (date >= dates.earliest() - toleranceMillis && date - toleranceMillis <= dates.latest()) {
@@ -64,7 +62,7 @@ final class DateWatch {
     }
 
     /** Only a warning, because one malicious primary can cause it at all backups. */
-    private void report(Misdated refused, Dates own) {
+    private void report(Effect.Misdated refused, Dates own) {
         context.conditions()
                 .warn(
                         Condition.DATE_REFUSED,

@@ -217,6 +217,10 @@ final class EffectRunner implements Effect.Visitor {
         peers.dropped(effect);
     }
 
+    /** {@link DateWatch} reports it. */
+    @Override
+    public void on(Effect.Misdated effect) {}
+
     @Override
     public void on(Effect.Fatal effect) {
         context.fail(effect.reason());

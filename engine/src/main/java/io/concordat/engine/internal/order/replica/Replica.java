@@ -136,7 +136,7 @@ public final class Replica extends ReplicaLoop {
         this.clock = context.clock();
         this.accounts = ProtocolWiring.accounts(context);
         this.protocol = ProtocolWiring.start(context, start, accounts);
-        this.dates = new DateWatch(context, protocol);
+        this.dates = new DateWatch(context);
         this.admin = new AdminRequests(
                 this,
                 protocol,
@@ -537,8 +537,15 @@ public final class Replica extends ReplicaLoop {
             absent.keepLog(protocol, listener.neededAfter());
             refreshStatus();
         }
+        Event.WallClock moved = dates.moved();
+        if (moved != null) {
+            stepNow(moved);
+        }
+        return stepNow(event);
+    }
+
+    private long stepNow(Event event) {
         effects.clear();
-        dates.beforeStep();
         protocol.step(now, event, effects);
         long write = runner.run(effects.list());
         dates.afterStep(effects.list());

@@ -164,7 +164,7 @@ public final class ByzantineHosts {
 
         @Override
         public void step(long now, Event event, Effects out) {
-            if (!begun.getAsBoolean()) {
+            if (!begun.getAsBoolean() || event instanceof Event.WallClock) {
                 correct.step(now, event, out);
                 return;
             }

@@ -5,16 +5,14 @@ import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
-import io.concordat.runtime.internal.ChecksDates;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards every method that the engine calls. A decorator that implemented {@link Protocol} directly would silently
  * replace the decorated protocol's behaviour with the interface's defaults.
  */
-public abstract class ForwardingProtocol implements Protocol, ChecksDates {
+public abstract class ForwardingProtocol implements Protocol {
     protected abstract Protocol delegate();
 
     @Override
@@ -130,18 +128,6 @@ public abstract class ForwardingProtocol implements Protocol, ChecksDates {
     @Override
     public void fullBatch(long commands, long bytes) {
         delegate().fullBatch(commands, bytes);
-    }
-
-    @Override
-    public void dates(@Nullable Dates now) {
-        if (delegate() instanceof ChecksDates checking) {
-            checking.dates(now);
-        }
-    }
-
-    @Override
-    public @Nullable Misdated misdated() {
-        return delegate() instanceof ChecksDates checking ? checking.misdated() : null;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
+import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -13,6 +14,7 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
 import io.concordat.config.Settings;
+import io.concordat.protocol.Dates;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.HardState;
@@ -133,6 +135,7 @@ public final class Twins {
 
         @Nullable
         String run() {
+            stepAll(new Event.WallClock(Dates.exactly(BatchDate.NONE)));
             stepAll(new Event.Tick());
             for (int side : scenario.sides()) {
                 request();
