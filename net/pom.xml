@@ -16,6 +16,10 @@
     </dependency>
     <!-- At one depth, these win or lose together against a program's Netty (checks/compatibility/README.md). -->
     <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-common</artifactId>
     </dependency>

@@ -28,6 +28,7 @@
     <!-- As other libraries of such a program bring them. -->
     <protobuf.version>3.21.9</protobuf.version>
     <bouncycastle.version>1.73</bouncycastle.version>
+    <commons-io.version>2.6</commons-io.version>
     <shedlock.version>5.0.1</shedlock.version>
   </properties>
   <dependencies>

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Shows: a remote client needs at most 13 MB of libraries and 4 MB of our own jars, no RocksDB, and no library that it has not needed so far
+# Shows: a remote client needs at most 13.5 MB of libraries and 4 MB of our own jars, no RocksDB, and no library that it has not needed so far
 # Scale: 1
 . "$(dirname "$0")/../lib/lib.sh"
 JARS="$WORK/jars"
 # A new one can clash with a program's own libraries, and a program may have come to rely on any of these.
-LIBRARIES="bcprov-jdk18on jspecify netty-buffer netty-codec-base netty-common netty-handler netty-resolver netty-transport
+LIBRARIES="bcprov-jdk18on commons-io jspecify netty-buffer netty-codec-base netty-common netty-handler netty-resolver netty-transport
   netty-transport-classes-epoll netty-transport-native-epoll netty-transport-native-unix-common protobuf-java slf4j-api tomlj"
 
 # Only the class path of `remote` counts: the modules below it are compiled with another version of protobuf.
@@ -22,7 +22,7 @@ expect "the client's dependencies can be collected" collect
 BYTES=$(cat "$JARS"/*.jar | wc -c)
 for jar in "$JARS"/*.jar; do say "$(wc -c < "$jar") ${jar##*/}"; done
 OWN=$(cat "$JARS"/concordat-*.jar | wc -c)
-expect "the libraries have at most 13 MB: $((BYTES - OWN))" test $((BYTES - OWN)) -le 13000000
+expect "the libraries have at most 13.5 MB: $((BYTES - OWN))" test $((BYTES - OWN)) -le 13500000
 expect "our own jars have at most 4 MB: $OWN" test "$OWN" -le 4000000
 expect "no new library" diff <(printf '%s\n' $LIBRARIES) <(libraries)
 expect "no RocksDB, no engine" test -z "$(find "$JARS" -name '*rocksdb*' -o -name 'concordat-engine*')"

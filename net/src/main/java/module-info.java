@@ -9,6 +9,7 @@ module io.concordat.net {
     requires io.netty.handler;
     requires io.netty.transport;
     requires io.netty.transport.classes.epoll;
+    requires org.apache.commons.io;
     requires org.bouncycastle.provider;
     requires org.slf4j;
 
@@ -16,6 +17,10 @@ module io.concordat.net {
             io.concordat.node,
             io.concordat.remote;
     exports io.concordat.net.internal.certificate to
+            io.concordat.etcd,
+            io.concordat.node,
+            io.concordat.remote;
+    exports io.concordat.net.internal.text to
             io.concordat.etcd,
             io.concordat.node,
             io.concordat.remote;

@@ -17,6 +17,7 @@ import io.concordat.files.FileErrors;
 import io.concordat.node.Json;
 import io.concordat.services.lock.LockFailedException;
 import io.concordat.services.lock.LockMessages.LockReply;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -110,6 +111,8 @@ public final class CommandFailed extends RuntimeException {
             return usage("there is no " + message, "a path that exists");
         } else if (e instanceof FileSystemException) {
             return usage(FileErrors.describe(e), "files that can be read and written");
+        } else if (e instanceof CharConversionException) {
+            return usage(message, "");
         } else if (e instanceof InvalidPathException) {
             return usage(message, "a path in UTF-8, and a UTF-8 locale");
         } else if (e instanceof ServiceConfigurationError) {

@@ -273,7 +273,7 @@ class CallTest {
         assertThat(piped(json.getBytes(StandardCharsets.ISO_8859_1), "Quote", "-")
                         .exits(2)
                         .err())
-                .contains("not Unicode");
+                .contains("stdin: line 1 is not UTF-8");
         assertThat(piped(new byte[0], "Quote", "-").exits(2).err()).contains("stdin is empty");
         assertThat(piped(new byte[(16 << 20) + 1], "Quote", "-").exits(2).err()).contains("too long", "16 MiB");
     }

@@ -2,9 +2,9 @@ package io.concordat.net;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,14 +64,26 @@ public final class ClusterSecret {
 
     /** The bytes of the text in UTF-8 with line feeds, one in each character; empty for a file that is no text. */
     private static String plain(byte[] content) {
-        String text = SavedText.decode(content);
+        Charset charset = charset(content);
+        String text = new String(content, charset).replace("\ufeff", "");
         // Random bytes may begin like UTF-16.
-        int highest = SavedText.charset(content).equals(StandardCharsets.UTF_8) ? 0xfffc : 0x7ff;
+        int highest = charset.equals(StandardCharsets.UTF_8) ? 0xfffc : 0x7ff;
         byte[] utf8 = text.lines()
                 .map(String::stripTrailing)
                 .collect(Collectors.joining("\n"))
                 .getBytes(StandardCharsets.UTF_8);
         return text.chars().anyMatch(c -> c > highest) ? "" : new String(utf8, StandardCharsets.ISO_8859_1).strip();
+    }
+
+    /** Keys derive from the result, so this rule must never change, however other files are read. */
+    private static Charset charset(byte[] content) {
+        int first = content[0] & 0xff;
+        int second = content[1] & 0xff;
+        if ((first == 0xff && second == 0xfe) || (first != 0 && second == 0)) {
+            return StandardCharsets.UTF_16LE;
+        }
+        boolean bigEndian = (first == 0xfe && second == 0xff) || (first == 0 && second != 0);
+        return bigEndian ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.net.internal.text.SavedText;
 import io.concordat.runtime.internal.JdkProviders;
-import io.concordat.runtime.internal.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ public final class Ed25519Key {
             throw new IOException(file + " is too large for a key file");
         }
         SecretFile.check(file);
-        return parsePem(SavedText.decode(Files.readAllBytes(file)), file.toString());
+        return parsePem(SavedText.decode(Files.readAllBytes(file), file.toString()), file.toString());
     }
 
     /** Creates a key file of mode 0600, synced; refuses to overwrite one. */
@@ -106,7 +106,7 @@ public final class Ed25519Key {
 
     /** The key in PEM PKCS#8 text; {@code where} names its source in errors. */
     public static Ed25519Key parsePem(String text, String where) throws IOException {
-        String inner = SavedText.withoutMarks(text).strip();
+        String inner = text.strip();
         if (inner.length() <= BEGIN.length() + END.length() || !inner.startsWith(BEGIN) || !inner.endsWith(END)) {
             throw new IOException(where + " holds no PEM private key");
         }

@@ -10,6 +10,7 @@ import io.concordat.bytes.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +51,11 @@ class SavedSecretsTest {
         }
         Ed25519Key key = TestCluster.unknownKey();
         for (byte[] content : variants(key.pem())) {
-            assertThat(Ed25519Key.read(saved(content)).seed()).isEqualTo(key.seed());
+            if (Arrays.equals(content, key.pem().getBytes(UTF_16LE))) {
+                assertThatThrownBy(() -> Ed25519Key.read(saved(content))).hasMessageContaining("byte order mark");
+            } else {
+                assertThat(Ed25519Key.read(saved(content)).seed()).isEqualTo(key.seed());
+            }
         }
     }
 

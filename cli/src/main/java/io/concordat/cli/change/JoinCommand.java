@@ -12,6 +12,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.NodeFile;
+import io.concordat.net.internal.text.SavedText;
 import io.concordat.node.Invitations;
 import io.concordat.node.JoinToken;
 import io.concordat.node.Json;
@@ -19,7 +20,6 @@ import io.concordat.node.NodeProcesses;
 import io.concordat.node.internal.directory.EpochFiles;
 import io.concordat.node.internal.founding.FounderDirectory;
 import io.concordat.runtime.internal.Owner;
-import io.concordat.runtime.internal.SavedText;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,7 +87,7 @@ public final class JoinCommand extends ResultCommand {
                 ? null
                 : JoinToken.parse(
                         token.equals("-")
-                                ? SavedText.decode(System.in.readNBytes(2 * JoinToken.MAX_LENGTH + 4))
+                                ? SavedText.decode(System.in.readNBytes(2 * JoinToken.MAX_LENGTH + 4), "stdin")
                                 : token);
         Map<String, String> own = parsed == null ? new TreeMap<>() : inherited(parsed);
         settings.forEach((key, value) ->

@@ -1,7 +1,7 @@
 package io.concordat.cli.internal;
 
 import io.concordat.cli.Output;
-import io.concordat.runtime.internal.SavedText;
+import io.concordat.runtime.internal.InvisibleEnds;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,8 +30,8 @@ public final class DoubtfulArguments {
     }
 
     public static void noteInvisibleEnd(String name) {
-        if (SavedText.hasInvisibleEnd(name)) {
-            Output.say("note: " + SavedText.describeInvisibleEnd(name));
+        if (InvisibleEnds.occurIn(name)) {
+            Output.say("note: " + InvisibleEnds.describe(name));
         }
     }
 

@@ -81,7 +81,7 @@ class ClientTableTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "\ufeff# keys\r\n\r\nshop\twrite:g:a#1,read:*:\tshop.txt\r\n\t\t\r\nnew none no name.txt\r\nold all\t",
+                "# keys\r\n\r\nshop\twrite:g:a#1,read:*:\tshop.txt\r\n\t\t\r\nnew none no name.txt\r\nold all\t",
                 "  old ALL # as before\rnew\u00a0None  no name.txt #later\rshop Read:*: ,  write:g:a#1 ./shop.txt",
                 "Name\tRights\n\"# a, b\"\nshop\t\"write:g:a#1, read:*:\"\tshop.txt\nnew\tnone\tno name.txt\nold\tall",
                 "# name, rights, file\nshop write:g:a#1,read:*: shop.txt\nnew none \"no name.txt\"\nold all",
@@ -92,9 +92,10 @@ class ClientTableTest {
                         + "\t#gone\tall\n5\" disk\tshop\twrite:g:a#1,read:*:\tshop.txt"
             })
     void everyWayOfSavingATableGivesTheSameDigest(String text) throws IOException {
-        for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16")) {
+        for (String charset : List.of("UTF-8", "x-UTF-16LE-BOM", "UTF-16")) {
             assertThat(applied(text, charset).digest()).isEqualTo(applied(PLAIN).digest());
         }
+        assertThat(applied("\ufeff" + text).digest()).isEqualTo(applied(PLAIN).digest());
     }
 
     @ParameterizedTest

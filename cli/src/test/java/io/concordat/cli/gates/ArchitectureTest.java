@@ -1,6 +1,8 @@
 package io.concordat.cli.gates;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -22,6 +24,8 @@ import io.concordat.cli.gates.fixture.raft.ImpureProtocol;
 import io.concordat.cli.gates.fixture.storage.Wall;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
+import io.concordat.net.internal.text.SavedText;
+import io.concordat.runtime.internal.ControlCharacters;
 import io.concordat.runtime.internal.LibraryJar;
 import io.concordat.runtime.internal.Logs;
 import java.io.File;
@@ -181,7 +185,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theCheckerNeedsNothingElseOfConcordat() {
+    void theCheckerNeedsOnlyTheTextRulesOfConcordat() {
         String[] checker = Stream.of("history", "model", "check")
                 .map(name -> "io.concordat.jepsen." + name + "..")
                 .toArray(String[]::new);
@@ -189,7 +193,9 @@ class ArchitectureTest {
                 .that()
                 .resideInAnyPackage(checker)
                 .should()
-                .dependOnClassesThat(resideInAPackage("io.concordat..").and(resideOutsideOfPackages(checker)))
+                .dependOnClassesThat(resideInAPackage("io.concordat..")
+                        .and(resideOutsideOfPackages(checker))
+                        .and(not(belongToAnyOf(SavedText.class, ControlCharacters.class))))
                 .check(ours);
     }
 

@@ -20,7 +20,7 @@ final class PackageOrder {
             "node",
             "restore local founding forming http member meters directory code process",
             "net",
-            "peer client guest handshake trust tls certificate frame socket",
+            "peer client guest handshake trust tls certificate frame socket text",
             "simulation",
             "shrinking twins restore robustness faults clients cluster monitor world plan byzantine invariants machines"
                     + " network disk cpu protocol time");

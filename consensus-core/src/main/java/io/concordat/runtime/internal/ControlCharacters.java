@@ -34,7 +34,7 @@ public final class ControlCharacters {
     }
 
     /** Unicode's line separators and its overrides of the writing direction count too. */
-    private static boolean controls(char c) {
+    public static boolean controls(int c) {
         return Character.isISOControl(c) || (c >= 0x2028 && c <= 0x202e) || (c >= 0x2066 && c <= 0x2069);
     }
 }

@@ -40,9 +40,8 @@ final class CallEvents {
                 throw lines.expected(FORM);
             }
             long process = lines.process(event.group(1));
-            String rest = TextDecoder.intact(line, lines.number())
-                    .substring(event.end())
-                    .strip();
+            String rest =
+                    Lines.intact(line, lines.number()).substring(event.end()).strip();
             if (event.group(2).equals("call")) {
                 Matcher call = CALL.matcher(rest);
                 if (!call.matches()) {

@@ -4,6 +4,7 @@ import io.concordat.jepsen.history.Edn.EdnException;
 import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.Edn.Symbol;
 import io.concordat.jepsen.history.internal.SafeText;
+import io.concordat.net.internal.text.SavedText;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -83,7 +84,7 @@ public final class EdnReader {
                 while (c != '\n' && c != '\r' && c != END) {
                     c = next();
                 }
-            } else if (c != END && (c <= ' ' || c == ',' || c == '\uFEFF' || Character.isWhitespace(c))) {
+            } else if (c != END && (c <= ' ' || c == ',' || isInvisible(c))) {
                 next();
             } else if (c == '#' && second() == '_') {
                 next();
@@ -95,14 +96,18 @@ public final class EdnReader {
         }
     }
 
+    private static boolean isInvisible(int c) {
+        return Character.isWhitespace(c) || Character.getType(c) == Character.FORMAT;
+    }
+
     /** Consumes a character; -1 at the end. */
     int next() throws IOException {
         int c = peek();
         if (c != END) {
             at++;
             offset++;
-            if (c == TextDecoder.MARK && flaw == null && !Character.isHighSurrogate(last)) {
-                flaw = new EdnException(TextDecoder.refusal(line));
+            if (c == SavedText.DAMAGE && flaw == null && !Character.isHighSurrogate(last)) {
+                flaw = new EdnException(SavedText.refusal(line));
             }
             line += c == '\r' || (c == '\n' && last != '\r') ? 1 : 0;
             last = (char) c;

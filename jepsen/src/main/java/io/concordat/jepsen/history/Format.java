@@ -42,7 +42,8 @@ enum Format {
         }
         if (head.lastIndexOf(0, SIGNATURE) >= 0) {
             throw new MalformedHistoryException(
-                    "it is binary, not text in UTF-8; of a Jepsen run, give the directory or history.edn");
+                    "it is binary, or UTF-16 without a byte order mark; save it as UTF-8. Of a Jepsen run, give the"
+                            + " directory or history.edn");
         }
         String text = String.join("\n", lines);
         if (JSON_START.matcher(text).lookingAt()) {

@@ -2,6 +2,8 @@ package io.concordat.jepsen.history;
 
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.History.Notation;
+import io.concordat.net.internal.text.SavedText;
+import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /** Reads a recorded history, plain or compressed, in any {@link Notation}; the text is never held as a whole. */
@@ -23,6 +26,8 @@ public final class HistoryFile {
     /** The most exact first. */
     private static final List<String> NAMES =
             List.of("history.edn", "history.json", "history.jsonl", "history.txt", "jepsen.log");
+
+    private static final int BUFFER = 1 << 14;
 
     private HistoryFile() {}
 
@@ -61,13 +66,21 @@ public final class HistoryFile {
     }
 
     static Recording load(InputStream raw, Duration limit) throws IOException {
-        try (Reader text = new TextDecoder(raw)) {
+        try (Reader text = SavedText.reader(unpacked(raw))) {
             return parse(new LimitedReader(text, TimeUnit.NANOSECONDS.convert(limit)));
         } catch (EOFException e) {
             throw new EOFException("the gzip data is cut off");
         } catch (ZipException e) {
             throw new ZipException("the gzip data is damaged: " + e.getMessage());
         }
+    }
+
+    private static InputStream unpacked(InputStream raw) throws IOException {
+        InputStream in = new BufferedInputStream(raw, BUFFER);
+        in.mark(2);
+        int magic = in.read() | (in.read() << 8);
+        in.reset();
+        return magic == GZIPInputStream.GZIP_MAGIC ? new GZIPInputStream(in, BUFFER) : in;
     }
 
     /**
@@ -94,8 +107,8 @@ public final class HistoryFile {
         for (int n = in.read(head); n > 0; n = in.read(head, length, head.length - length)) {
             length += n;
         }
-        int start = head[0] == '\uFEFF' ? 1 : 0;
-        in.unread(head, start, length - start);
-        return Format.of(new String(head, start, length - start)).read(in, ReadLimits.HISTORY_BYTES);
+        String start = SavedText.withoutMark(new String(head, 0, length));
+        in.unread(start.toCharArray());
+        return Format.of(start).read(in, ReadLimits.HISTORY_BYTES);
     }
 }

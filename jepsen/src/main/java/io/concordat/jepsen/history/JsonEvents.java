@@ -141,7 +141,7 @@ final class JsonEvents {
     }
 
     private String text() throws IOException {
-        return TextDecoder.intact(in.getText(), in.currentLocation().getLineNr());
+        return Lines.intact(in.getText(), in.currentLocation().getLineNr());
     }
 
     private void countToken() throws IOException {

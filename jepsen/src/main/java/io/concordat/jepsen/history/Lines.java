@@ -2,6 +2,7 @@ package io.concordat.jepsen.history;
 
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.internal.SafeText;
+import io.concordat.net.internal.text.SavedText;
 import java.io.IOException;
 import java.io.Reader;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +25,11 @@ final class Lines {
         return number;
     }
 
-    /** Null at the end. */
+    /** Null at the end. Any line may be the first of a file that was joined to another. */
     @Nullable
     String next() throws IOException {
         number++;
         if (afterReturn && hasMore() && buffer[at] == '\n') {
-            at++;
-        }
-        // Files that were joined have byte order marks in the middle, too.
-        if (hasMore() && buffer[at] == '\uFEFF') {
             at++;
         }
         StringBuilder line = new StringBuilder();
@@ -47,10 +44,21 @@ final class Lines {
             line.append(buffer, from, at - from);
             if (at < filled) {
                 afterReturn = buffer[at++] == '\r';
-                return line.toString();
+                return SavedText.withoutMark(line.toString());
             }
         }
-        return line.isEmpty() ? null : line.toString();
+        return line.isEmpty() ? null : SavedText.withoutMark(line.toString());
+    }
+
+    /**
+     * Refuses a value with bytes that are no text, because different values would be equal. Elsewhere they are
+     * harmless: on Windows, Jepsen writes its messages in the local code page.
+     */
+    static String intact(String value, long line) {
+        if (SavedText.isDamaged(value)) {
+            throw new MalformedHistoryException(SavedText.refusal(line));
+        }
+        return value;
     }
 
     private boolean hasMore() throws IOException {

@@ -100,7 +100,7 @@ final class LogEvents {
         if (column.isEmpty()) {
             throw lines.expected("PROCESS :TYPE :F VALUE");
         }
-        return EventCollector.name(TextDecoder.intact(column, lines.number()).replace("\"", ""));
+        return EventCollector.name(Lines.intact(column, lines.number()).replace("\"", ""));
     }
 
     private record Column(@Nullable Object value, String text) {}

@@ -103,12 +103,25 @@ class HistoryFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void unicodeIsReadWithAndWithoutAByteOrderMark(String charset) throws IOException {
-        String value = "\"" + "ä😀".repeat(10_000) + "\"";
-        for (String mark : List.of("", "\uFEFF")) {
-            assertThat(read((mark + CALL + value + "}").getBytes(Charset.forName(charset))))
-                    .containsExactly("0: write " + value + " -> ?");
-        }
+    void unicodeIsReadByItsByteOrderMark(String charset) throws IOException {
+        String value = "\"" + "ä😀🏿".repeat(10_000) + "\"";
+        assertThat(read(("\uFEFF" + CALL + value + "}").getBytes(Charset.forName(charset))))
+                .containsExactly("0: write " + value + " -> ?");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void utf16WithoutAMarkIsNamed(String charset) {
+        assertThatThrownBy(() -> read((CALL + "1}").getBytes(Charset.forName(charset))))
+                .hasMessageContaining("without a byte order mark");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{:process %d :type :invoke :f :write :value 1}", "%d :invoke :write 1"})
+    void joinedFilesLoseNoEvent(String event) throws IOException {
+        String part = "\uFEFF" + event + "\n";
+        assertThat(read((part.replace("%d", "0") + part.replace("%d", "1")).getBytes(StandardCharsets.UTF_8)))
+                .containsExactly("0: write 1 -> ?", "1: write 1 -> ?");
     }
 
     @ParameterizedTest

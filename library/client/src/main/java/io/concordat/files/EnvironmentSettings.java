@@ -1,6 +1,6 @@
 package io.concordat.files;
 
-import io.concordat.runtime.internal.SavedText;
+import io.concordat.net.internal.text.SavedText;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,7 +14,7 @@ public final class EnvironmentSettings {
     /** Does not check the keys. Throws {@link ConfigRefused}. */
     public static SortedMap<String, String> read(Map<String, String> environment) {
         SortedMap<String, String> all = new TreeMap<>();
-        String text = SavedText.withoutMarks(environment.getOrDefault(VARIABLE, ""));
+        String text = SavedText.withoutMark(environment.getOrDefault(VARIABLE, ""));
         for (String setting : text.strip().split("\\s+", -1)) {
             int equals = setting.indexOf('=');
             if (equals > 0) {

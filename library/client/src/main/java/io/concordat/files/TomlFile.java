@@ -1,11 +1,9 @@
 package io.concordat.files;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.SavedText;
+import io.concordat.net.internal.text.SavedText;
+import java.io.CharConversionException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -45,7 +43,9 @@ final class TomlFile {
             if (bytes.length > LARGEST) {
                 throw tooLarge(file.toString());
             }
-            return decode(bytes, file);
+            return SavedText.decode(bytes, file.toString());
+        } catch (CharConversionException e) {
+            throw ConfigRefused.usage(String.valueOf(e.getMessage()), "");
         } catch (NoSuchFileException e) {
             throw ConfigRefused.usage("there is no file " + file, "a directory written by `concordat init`");
         } catch (IOException e) {
@@ -54,27 +54,12 @@ final class TomlFile {
         }
     }
 
-    private static String decode(byte[] bytes, Path file) {
-        Charset charset = SavedText.charset(bytes);
-        CharBuffer decoded = CharBuffer.allocate(bytes.length);
-        boolean failed = charset.newDecoder()
-                .decode(ByteBuffer.wrap(bytes), decoded, true)
-                .isError();
-        String text = decoded.flip().toString();
-        if (failed || text.indexOf(0) >= 0) {
-            long line = 1
-                    + text.chars().takeWhile(c -> c != 0).filter(c -> c == '\n').count();
-            throw ConfigRefused.usage(file + ": line " + line + " is not " + charset, "a file saved as UTF-8");
-        }
-        return text;
-    }
-
     /** An error in a {@code secret} text names the position only, because the parser quotes what it finds. */
     static TomlFile parse(String text, String origin, boolean secret) {
         if (text.length() > LARGEST) {
             throw tooLarge(origin);
         }
-        TomlParseResult parsed = Toml.parse(text.startsWith("\ufeff") ? text.substring(1) : text);
+        TomlParseResult parsed = Toml.parse(SavedText.withoutMark(text));
         if (parsed.hasErrors()) {
             TomlParseError error = parsed.errors().get(0);
             throw ConfigRefused.usage(

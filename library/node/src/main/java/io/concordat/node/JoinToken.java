@@ -13,8 +13,8 @@ import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.text.SavedText;
 import io.concordat.node.internal.forming.TokenContents;
-import io.concordat.runtime.internal.SavedText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -55,7 +55,7 @@ public final class JoinToken {
     /** White space is ignored. Throws {@link ConfigRefused}, which never repeats the text. */
     public static JoinToken parse(String text) {
         String word =
-                text.length() > MAX_LENGTH ? "" : SavedText.withoutMarks(text).replaceAll("[\\s\\h]", "");
+                text.length() > MAX_LENGTH ? "" : SavedText.withoutMark(text).replaceAll("[\\s\\h]", "");
         if (!word.startsWith(PREFIX)) {
             throw ConfigRefused.usage(
                     "this is not a join token, or it comes from a later release",

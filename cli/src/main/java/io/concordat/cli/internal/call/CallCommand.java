@@ -10,14 +10,12 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.MachineOptions;
 import io.concordat.cli.proof.WriteOptions;
+import io.concordat.net.internal.text.SavedText;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
-import io.concordat.runtime.internal.SavedText;
 import io.concordat.simulation.internal.machines.SimulatedKeyedStore;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -82,8 +80,7 @@ public final class CallCommand implements Callable<Integer> {
 
     private Bytes encode(CalledMachine<?> machine, String name) throws IOException {
         if (fields != null) {
-            String json = fields.equals("-") ? readStandardInput() : fields;
-            return machine.encode(name, json.startsWith("\ufeff") ? json.substring(1) : json);
+            return machine.encode(name, fields.equals("-") ? readStandardInput() : SavedText.withoutMark(fields));
         }
         // Stdin is not examined: its writer may be slow, or it may belong to a loop around this command.
         if (machine.hasComponents(name)) {
@@ -99,14 +96,7 @@ public final class CallCommand implements Callable<Integer> {
                     saved.length == 0 ? "stdin is empty" : "stdin is too long",
                     "one JSON object of at most " + MAX_JSON_MIB + " MiB");
         }
-        try {
-            return SavedText.charset(saved)
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(saved))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            throw CommandFailed.usage("stdin is not Unicode text", "JSON in UTF-8 or UTF-16");
-        }
+        return SavedText.decode(saved, "stdin");
     }
 
     /** Also chooses its group. Of several versions, the last one counts. */

@@ -1,5 +1,6 @@
 package io.concordat.jepsen.history.internal;
 
+import io.concordat.runtime.internal.ControlCharacters;
 import java.util.HexFormat;
 
 /** Makes text from a history safe for a terminal or a page. */
@@ -15,8 +16,7 @@ public final class SafeText {
 
     /** As {@link #escaped}, for one code point. */
     public static void append(StringBuilder out, int c) {
-        boolean changesLayout = (c >= 0x2028 && c <= 0x202e) || (c >= 0x2066 && c <= 0x2069);
-        if (changesLayout || Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE) {
+        if (ControlCharacters.controls(c) || Character.getType(c) == Character.SURROGATE) {
             out.append("\\u").append(HexFormat.of().toHexDigits((char) c));
         } else {
             out.appendCodePoint(c);

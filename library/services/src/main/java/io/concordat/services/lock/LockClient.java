@@ -9,8 +9,8 @@ import io.concordat.client.ServiceContext;
 import io.concordat.client.internal.CloseHooks;
 import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.internal.InvisibleEnds;
 import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.SavedText;
 import io.concordat.services.ServiceCatalog.LockProvider;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.lock.LockMessages.LockOwner;
@@ -197,8 +197,8 @@ public final class LockClient implements AutoCloseable {
 
     /** The result is completed by the client's own threads, so users must not attach callbacks to it. */
     private CompletableFuture<HeldLock> start(LockRequest request) {
-        if (SavedText.hasInvisibleEnd(request.name()) && !warnedOfName.getAndSet(true)) {
-            Logs.of(LockClient.class).warn("The lock {}", SavedText.describeInvisibleEnd(request.name()));
+        if (InvisibleEnds.occurIn(request.name()) && !warnedOfName.getAndSet(true)) {
+            Logs.of(LockClient.class).warn("The lock {}", InvisibleEnds.describe(request.name()));
         }
         LockOwner owner = LockOwner.self(request.owner() == null ? newOwner() : request.owner());
         CompletableFuture<HeldLock> result = new CompletableFuture<>();

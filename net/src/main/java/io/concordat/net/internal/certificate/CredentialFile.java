@@ -1,8 +1,9 @@
 package io.concordat.net.internal.certificate;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.net.internal.text.SavedText;
 import io.concordat.runtime.internal.JdkProviders;
-import io.concordat.runtime.internal.SavedText;
+import io.concordat.runtime.internal.MailedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 record CredentialFile(Path name, Bytes content) {
     private static final int LARGEST = 4 << 20;
 
-    /** Tags of DER, or the dashes of PEM in another encoding than the one in which the file begins. */
+    /** Tags of DER, or the dashes of PEM in UTF-16 without a mark, or after a part in another encoding. */
     private static final Pattern OTHER_FORMAT = Pattern.compile("[\\x02\\x06]|(-\\x00){4}|\\x{2d2d}{2}|\\x{2d00}{5}");
 
     static CredentialFile read(Path name) throws IOException {
@@ -90,8 +91,8 @@ record CredentialFile(Path name, Bytes content) {
     }
 
     /** The first line. */
-    char[] password() {
-        return SavedText.decode(content.toArray())
+    char[] password() throws IOException {
+        return SavedText.decode(content.toArray(), name.toString())
                 .lines()
                 .findFirst()
                 .orElse("")
@@ -99,7 +100,7 @@ record CredentialFile(Path name, Bytes content) {
     }
 
     /** For a file with a password. */
-    IOException doesNotOpen(CredentialFile encrypted, Exception cause) {
+    IOException doesNotOpen(CredentialFile encrypted, Exception cause) throws IOException {
         String text = new String(password());
         String hint = "";
         if (!text.equals(text.strip())) {
@@ -224,11 +225,9 @@ record CredentialFile(Path name, Bytes content) {
 
     private List<PemObject> blocks() throws IOException {
         // A block that was pasted from YAML is indented, and files that were joined may lack the line end between them.
-        String text = SavedText.decode(content.toArray())
-                .replace("----------BEGIN ", "-----\n-----BEGIN ")
-                .lines()
-                .map(String::strip)
-                .collect(Collectors.joining("\n"));
+        String text = MailedText.rows(SavedText.decodeAnything(content.toArray()))
+                .collect(Collectors.joining("\n"))
+                .replace("----------BEGIN ", "-----\n-----BEGIN ");
         if (OTHER_FORMAT.matcher(text).find() || hasDerCertificate()) {
             throw new IOException(name + " has binary data or a second encoding where PEM is expected; convert DER with"
                     + " `openssl x509 -inform der` or `openssl pkey -inform der`, and save all parts as UTF-8");

@@ -71,11 +71,11 @@ record KeyStoreFile(CredentialFile file, @Nullable CredentialFile password) {
         return found;
     }
 
-    private char[] characters() {
+    private char[] characters() throws IOException {
         return password == null ? new char[0] : password.password();
     }
 
-    private IOException explained(Exception e) {
+    private IOException explained(Exception e) throws IOException {
         if (!(e instanceof UnrecoverableKeyException || e.getCause() instanceof UnrecoverableKeyException)) {
             return new IOException(file + " is no complete key store: " + Causes.plain(e), e);
         } else if (password == null) {

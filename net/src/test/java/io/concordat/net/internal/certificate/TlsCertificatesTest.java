@@ -253,7 +253,7 @@ class TlsCertificatesTest {
                 JdkProviders.certificates().generateCertPath(List.of(one)).getEncoded("PKCS7"),
                 text.getBytes(StandardCharsets.UTF_8),
                 text.getBytes(StandardCharsets.UTF_16),
-                text.getBytes(StandardCharsets.UTF_16LE));
+                ("\ufeff" + text).getBytes(StandardCharsets.UTF_16LE));
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.concordat.remote.internal.forming;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.EnvironmentSettings;
 import io.concordat.files.NodeFile;
-import io.concordat.runtime.internal.SavedText;
+import io.concordat.net.internal.text.SavedText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -53,7 +53,7 @@ public final class FormSettings {
 
     private static void put(Map<String, String> settings, String key, @Nullable String value) {
         if (value != null && !value.isBlank()) {
-            settings.put(key, SavedText.withoutMarks(value));
+            settings.put(key, SavedText.withoutMark(value));
         }
     }
 }

@@ -2,7 +2,7 @@ package io.concordat.remote.internal.forming;
 
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.HostAddress;
-import io.concordat.runtime.internal.SavedText;
+import io.concordat.net.internal.text.SavedText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -58,7 +58,7 @@ public record Peer(String name, HostAddress address) {
         if (list.length() > LONGEST_LIST) {
             throw tooLong();
         }
-        String plain = SavedText.withoutMarks(list).replaceAll("[\\s\\h]+", " ").replaceAll(" ?= ?", "=");
+        String plain = SavedText.withoutMark(list).replaceAll("[\\s\\h]+", " ").replaceAll(" ?= ?", "=");
         // Among names, a space separates only before the next name. So a host with a space is reported as one.
         return Stream.of(plain.split(plain.contains("=") ? "[,;]| (?=[^ ,;=]+=)" : "[,; ]", -1))
                 .map(String::strip)

@@ -6,8 +6,8 @@ import io.concordat.crypto.Verifier;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.InputFile;
 import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.text.SavedText;
 import io.concordat.runtime.internal.MailedText;
-import io.concordat.runtime.internal.SavedText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ public record SignedLine(List<String> words) {
         try (InputFile in = InputFile.open(file)) {
             Bytes content = in.first(LONGEST_TEXT + 1);
             requireShort(content.length(), file.toString());
-            return read(SavedText.decode(content.toArray()), file.toString(), kind);
+            return read(SavedText.decodeAround(content.toArray(), file.toString()), file.toString(), kind);
         }
     }
 

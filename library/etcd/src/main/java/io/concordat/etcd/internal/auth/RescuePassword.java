@@ -4,10 +4,11 @@ import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.net.internal.text.SavedText;
 import io.concordat.runtime.internal.Logs;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ public final class RescuePassword {
 
     private RescuePassword() {}
 
-    /** Null if the node has none. Spaces, line ends and a byte order mark around it do not count. */
+    /** Null if the node has none. Spaces and line ends around it do not count. */
     public static @Nullable String of(ServiceFront.Context context) throws StartRefused {
         String name = context.settings().text(SETTING, "");
         if (name.isEmpty()) {
@@ -33,9 +34,10 @@ public final class RescuePassword {
         Path file = context.directory().resolve(name);
         String password;
         try (InputStream in = Files.newInputStream(file)) {
-            password = new String(in.readNBytes(MOST_READ), StandardCharsets.UTF_8)
-                    .replace("\uFEFF", "")
-                    .strip();
+            password =
+                    SavedText.decode(in.readNBytes(MOST_READ), file.toString()).strip();
+        } catch (CharConversionException e) {
+            throw new StartRefused(ErrorCode.USAGE, SETTING + " names " + e.getMessage(), e);
         } catch (IOException e) {
             throw new StartRefused(
                     ErrorCode.USAGE, SETTING + " names " + file + ", which is no file that can be read", e);

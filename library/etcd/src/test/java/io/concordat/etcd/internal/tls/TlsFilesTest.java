@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -89,8 +89,8 @@ class TlsFilesTest {
                         + pem("EC PRIVATE KEY", sec1.getEncoded()),
                 "\ufeff" + certificate(edwards) + "\ufeffBag Attributes\n"
                         + pkcs8(edwards).indent(4))) {
-            for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16)) {
-                Path file = Files.writeString(home.resolve("both"), both, charset);
+            for (String charset : List.of("UTF-8", "x-UTF-16LE-BOM", "UTF-16")) {
+                Path file = Files.writeString(home.resolve("both"), both, Charset.forName(charset));
                 assertThat(new TlsFiles(file, file, file).get().isServer()).isTrue();
             }
         }

@@ -11,10 +11,10 @@ import io.concordat.engine.internal.execution.diagnosis.Printable;
 import io.concordat.engine.internal.execution.diagnosis.RecordFormats;
 import io.concordat.engine.internal.execution.diagnosis.WriteComparison;
 import io.concordat.engine.internal.execution.diagnosis.WriteTranscript;
+import io.concordat.net.internal.text.SavedText;
 import io.concordat.node.TestCluster;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.RepliesByRequest;
-import io.concordat.runtime.internal.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +87,9 @@ public final class GroupDiagnosis {
     /** As {@link TestCluster#assertCompatibleRecords}. */
     public void assertCompatibleRecords(Path file) throws IOException {
         List<String> recorded = Files.exists(file)
-                ? SavedText.decode(Files.readAllBytes(file)).lines().toList()
+                ? SavedText.decode(Files.readAllBytes(file), file.toString())
+                        .lines()
+                        .toList()
                 : List.of();
         List<String> lines = formats.compare(recorded, codec);
         if (lines.equals(recorded)) {

@@ -1,0 +1,5 @@
+/** Turns the files that people save into text. */
+@NullMarked
+package io.concordat.net.internal.text;
+
+import org.jspecify.annotations.NullMarked;
