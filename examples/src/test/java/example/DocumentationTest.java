@@ -4,7 +4,7 @@ import static example.ManualPrograms.CLASS_PATH;
 import static example.ManualPrograms.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;

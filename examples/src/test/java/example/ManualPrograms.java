@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.Concordat;
 import io.concordat.net.SecretFile;
 import io.concordat.node.ClusterInit;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.lang.reflect.Method;

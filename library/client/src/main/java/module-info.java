@@ -15,6 +15,10 @@ module io.concordat.remote {
             io.concordat.spring;
     exports io.concordat.remote.internal.forming to
             io.concordat.node;
+    exports io.concordat.remote.internal to
+            io.concordat.node;
+    exports io.concordat.remote.internal.connection to
+            io.concordat.node;
 
     uses io.concordat.protocol.ProtocolFactory;
 }

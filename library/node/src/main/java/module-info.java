@@ -17,5 +17,5 @@ module io.concordat.node {
     exports io.concordat.node;
 
     provides io.concordat.NodeProvider with
-            io.concordat.node.MemberProvider;
+            io.concordat.node.internal.launch.MemberProvider;
 }

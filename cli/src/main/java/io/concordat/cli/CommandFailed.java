@@ -14,7 +14,7 @@ import io.concordat.error.internal.Advice;
 import io.concordat.error.internal.Causes;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.services.lock.LockFailedException;
 import io.concordat.services.lock.LockMessages.LockReply;
 import java.io.CharConversionException;

@@ -1,6 +1,6 @@
 package io.concordat.cli;
 
-import io.concordat.remote.ConnectionPool;
+import io.concordat.remote.internal.connection.ConnectionPool;
 import java.util.List;
 
 /** The options of a command once for each group that it covers. They connect through one pool. */

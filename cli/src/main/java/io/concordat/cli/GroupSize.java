@@ -1,7 +1,7 @@
 package io.concordat.cli;
 
 import io.concordat.config.internal.FaultModel;
-import io.concordat.remote.Protocols;
+import io.concordat.remote.internal.Protocols;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -48,7 +48,7 @@ import io.concordat.cli.simulate.TwinsCommand;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.EditDistance;
 import io.concordat.files.Unfinished;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.runtime.internal.NameCache;
 import io.concordat.services.ServiceCatalog;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.concordat.cli;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.cli.internal.TextTable;
 import io.concordat.files.OutputFile;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

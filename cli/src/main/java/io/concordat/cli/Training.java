@@ -2,8 +2,8 @@ package io.concordat.cli;
 
 import io.concordat.cli.internal.NodeOptions;
 import io.concordat.error.StartRefused;
-import io.concordat.node.PortAllocator;
-import io.concordat.node.RunningNode;
+import io.concordat.node.internal.launch.RunningNode;
+import io.concordat.node.internal.process.PortAllocator;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.concordat.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.gates.SourceTree;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 
 import io.concordat.change.Right;
 import io.concordat.cli.gates.SourceTree;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
 import java.net.URL;

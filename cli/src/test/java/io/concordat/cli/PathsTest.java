@@ -2,7 +2,7 @@ package io.concordat.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

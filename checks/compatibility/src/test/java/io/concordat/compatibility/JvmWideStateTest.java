@@ -24,6 +24,6 @@ class JvmWideStateTest {
                         .matcher(used.owner() + " " + used.member())
                         .lookingAt())
                 .map(Reference::user)
-                .containsOnly("io/concordat/node/NodeMain");
+                .containsOnly("io/concordat/node/internal/launch/NodeMain");
     }
 }

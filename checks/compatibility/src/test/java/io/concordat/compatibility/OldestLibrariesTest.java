@@ -10,7 +10,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
 import io.concordat.node.ClusterInit;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.records.RecordCodec;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.transport.wire.ClientWire.StatusReply;

@@ -3,7 +3,7 @@ package io.concordat.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.node.ClusterInit;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

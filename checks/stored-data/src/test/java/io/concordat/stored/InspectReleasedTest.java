@@ -3,7 +3,7 @@ package io.concordat.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.Ran;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;

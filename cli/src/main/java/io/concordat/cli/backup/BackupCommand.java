@@ -8,7 +8,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.PathTarget;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.remote.Backup;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.concordat.cli.Output;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.HostAddress;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

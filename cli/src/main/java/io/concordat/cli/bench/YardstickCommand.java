@@ -6,7 +6,7 @@ import io.concordat.cli.ResultCommand;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.files.FileErrors;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

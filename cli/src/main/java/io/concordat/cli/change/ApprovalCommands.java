@@ -7,7 +7,7 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.PendingOutput;
 import io.concordat.client.PendingChange;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.remote.ConcordatAdmin;
 import java.util.List;
 import java.util.Map;

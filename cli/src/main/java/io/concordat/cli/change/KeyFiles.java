@@ -3,7 +3,7 @@ package io.concordat.cli.change;
 import io.concordat.bytes.Bytes;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ConfigRefused;
-import io.concordat.node.NodeProcesses;
+import io.concordat.node.internal.launch.NodeProcesses;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -10,7 +10,7 @@ import io.concordat.cli.Output;
 import io.concordat.node.Invitations;
 import io.concordat.node.JoinTerms;
 import io.concordat.node.JoinToken;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.internal.forming.LineKind;
 import io.concordat.remote.internal.forming.SignedLine;

@@ -9,7 +9,7 @@ import io.concordat.cli.internal.Warnings;
 import io.concordat.client.ClientException;
 import io.concordat.client.UpgradeOption;
 import io.concordat.client.UpgradePlan;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.remote.ConcordatAdmin;
 import java.util.Arrays;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Recording;
 import io.concordat.jepsen.history.internal.SafeText;
 import io.concordat.jepsen.model.internal.Transactions;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.StatePoint;
 import io.concordat.config.internal.FaultModel;
-import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.internal.connection.ClusterConnection;
 import io.concordat.runtime.internal.StatusConditions;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;

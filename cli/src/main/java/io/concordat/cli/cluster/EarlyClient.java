@@ -2,7 +2,7 @@ package io.concordat.cli.cluster;
 
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClusterClient;
-import io.concordat.node.NodeProcesses;
+import io.concordat.node.internal.launch.NodeProcesses;
 import io.concordat.runtime.internal.Logs;
 import java.nio.file.Path;
 import java.time.Duration;

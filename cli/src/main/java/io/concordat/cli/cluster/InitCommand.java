@@ -6,7 +6,7 @@ import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.files.ClusterFile;
 import io.concordat.node.ClusterInit;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

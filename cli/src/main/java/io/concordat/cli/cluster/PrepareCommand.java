@@ -3,7 +3,7 @@ package io.concordat.cli.cluster;
 import io.concordat.cli.ResultCommand;
 import io.concordat.files.ConfigRefused;
 import io.concordat.node.Founding;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.remote.ClientLines;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.concordat.client.ClusterClient;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.FileErrors;
-import io.concordat.node.NodeProcesses;
+import io.concordat.node.internal.launch.NodeProcesses;
 import io.concordat.services.Services;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;

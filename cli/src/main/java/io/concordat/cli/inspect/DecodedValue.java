@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Message;
 import io.concordat.bytes.Bytes;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;

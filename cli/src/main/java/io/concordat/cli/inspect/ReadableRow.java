@@ -1,6 +1,6 @@
 package io.concordat.cli.inspect;
 
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.concordat.cli.inspect;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.cli.internal.ProgressLine;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.internal.search.SearchTerm;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.records.internal.cbor.RegularCbor;
 import java.io.IOException;
 import java.math.BigDecimal;

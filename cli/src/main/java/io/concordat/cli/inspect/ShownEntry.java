@@ -4,7 +4,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.etcd.internal.state.StoredEvent;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.runtime.internal.PartyMessageKey;
 import io.concordat.services.Services;
 import io.concordat.services.internal.legacy.FirstRevisionLockRecords;

@@ -2,7 +2,7 @@ package io.concordat.cli.internal;
 
 import io.concordat.approval.internal.ConfigurationFacts;
 import io.concordat.client.PendingChange;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.util.Map;
 
 /** How commands show a change that waits for approvals. */

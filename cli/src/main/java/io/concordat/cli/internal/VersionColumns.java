@@ -6,7 +6,7 @@ import io.concordat.client.ClusterChanges;
 import io.concordat.client.ClusterClient;
 import io.concordat.client.CodeVersion;
 import io.concordat.client.NodeVersions;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

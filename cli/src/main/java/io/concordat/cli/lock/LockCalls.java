@@ -8,7 +8,7 @@ import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.services.ServiceCatalog.LockProvider;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.Services;

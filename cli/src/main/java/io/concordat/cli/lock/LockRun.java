@@ -10,7 +10,7 @@ import io.concordat.cli.internal.Arguments;
 import io.concordat.cli.internal.DoubtfulArguments;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
-import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.internal.connection.ClusterConnection;
 import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockFailedException;

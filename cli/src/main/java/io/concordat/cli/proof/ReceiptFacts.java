@@ -7,7 +7,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.cli.inspect.ShownMessages;
 import io.concordat.files.ClusterFile;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.protocol.Receipt;
 import io.concordat.remote.internal.EpochProofs;
 import java.util.List;

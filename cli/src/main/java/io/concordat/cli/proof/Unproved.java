@@ -1,7 +1,7 @@
 package io.concordat.cli.proof;
 
 import io.concordat.change.internal.TrustedEpochs;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -4,7 +4,7 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.ExplainedError;
 import io.concordat.error.ErrorCode;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;

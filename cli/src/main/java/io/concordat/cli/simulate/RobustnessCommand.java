@@ -10,7 +10,7 @@ import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigKeys;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.simulation.internal.robustness.FaultTable;
 import io.concordat.simulation.internal.robustness.LastingFault;

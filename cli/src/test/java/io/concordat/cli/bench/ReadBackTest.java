@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.cli.CommandFailed;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import org.junit.jupiter.api.Test;
 
 /** What was acknowledged must be there, key by key. */

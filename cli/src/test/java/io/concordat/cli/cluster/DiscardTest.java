@@ -14,7 +14,7 @@ import io.concordat.api.StateMap;
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.Ran;
 import io.concordat.client.ClientException;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.concordat.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -11,7 +11,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMap;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.cli.Ran;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.records.RecordCodec;
 import io.concordat.remote.ConcordatClient;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import io.concordat.cli.Ran;
 import io.concordat.cli.inspect.BadCommandTest.Add;
 import io.concordat.cli.inspect.BadCommandTest.Ledger;
 import io.concordat.node.NodeMetrics;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.records.RecordCodec;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Node;
 import io.concordat.cli.Ran;
 import io.concordat.cli.gates.SourceTree;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

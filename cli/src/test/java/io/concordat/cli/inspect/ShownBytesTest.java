@@ -9,7 +9,7 @@ import io.concordat.api.StateTimers;
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.JsonText;
 import io.concordat.engine.internal.state.MerkleState;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.records.RecordCodec;
 import io.concordat.services.Services;
 import java.io.IOException;

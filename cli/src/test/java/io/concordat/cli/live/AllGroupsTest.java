@@ -13,7 +13,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.cli.Ran;
 import io.concordat.files.ClusterFile;
 import io.concordat.node.ClusterInit;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;

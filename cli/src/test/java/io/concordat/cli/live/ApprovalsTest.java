@@ -9,7 +9,7 @@ import io.concordat.cli.Ran;
 import io.concordat.client.ApprovalsNeeded;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ClientLines;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;

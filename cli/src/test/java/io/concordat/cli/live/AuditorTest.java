@@ -20,7 +20,7 @@ import io.concordat.engine.internal.state.snapshot.Manifest;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.Receipt;
 import io.concordat.records.RecordCodec;

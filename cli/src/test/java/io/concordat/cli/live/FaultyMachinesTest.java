@@ -24,7 +24,7 @@ import io.concordat.cli.Ran;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.ClusterRecovery;
 import io.concordat.node.NodeMetrics;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;

@@ -21,7 +21,7 @@ import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Revisions;
 import io.concordat.cli.Ran;
 import io.concordat.error.StartRefused;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

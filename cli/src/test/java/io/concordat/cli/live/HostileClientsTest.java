@@ -6,7 +6,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
 import io.concordat.files.ClientFile;
-import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.internal.connection.ClusterConnection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -10,7 +10,7 @@ import io.concordat.client.ClientException;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
 import io.concordat.node.JoinToken;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.storage.Volume;
 import java.nio.file.Files;

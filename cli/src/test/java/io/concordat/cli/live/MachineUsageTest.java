@@ -20,7 +20,7 @@ import io.concordat.api.StateOutbox;
 import io.concordat.api.TypedGroup;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.NodeMetrics;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordMachine;
 import io.concordat.remote.ConcordatAdmin;

@@ -13,7 +13,7 @@ import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;

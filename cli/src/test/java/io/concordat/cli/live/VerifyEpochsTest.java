@@ -18,7 +18,7 @@ import io.concordat.files.EpochsFile;
 import io.concordat.files.NewMember;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.ClusterInit;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.concordat.cli.process;
 import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.node.NodeProcesses;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.launch.NodeProcesses;
+import io.concordat.node.internal.process.PortAllocator;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

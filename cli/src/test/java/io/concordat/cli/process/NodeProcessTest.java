@@ -4,7 +4,7 @@ import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.JsonText;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.Ran;
 import io.concordat.cli.gates.SourceTree;
-import io.concordat.node.NodeProcesses;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.launch.NodeProcesses;
+import io.concordat.node.internal.process.PortAllocator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.concordat.cli.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import io.concordat.Concordat;
 import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
 import io.concordat.cli.Ran;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import io.concordat.jepsen.check.ConfigurationSearch.Configuration;
 import io.concordat.jepsen.check.ConfigurationSearch.Trail;
 import io.concordat.jepsen.check.SearchAlgorithm.Decider;
 import io.concordat.jepsen.history.Operation;
-import io.concordat.jepsen.model.Counter;
+import io.concordat.jepsen.model.internal.Counter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * fixed. Only the adds that saw nothing are searched: they fill the gaps. If all add the same number there is no
  * choice, and the search is nearly linear; else indeterminate adds make it a subset sum problem.
  */
-public final class CounterSweep implements Decider {
+final class CounterSweep implements Decider {
     private static final int MAX_DELTAS = 16;
 
     @Override

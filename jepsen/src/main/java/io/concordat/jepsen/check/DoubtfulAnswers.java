@@ -1,8 +1,8 @@
 package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.check.internal.Quotations;
-import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.history.internal.Edn;
 import io.concordat.jepsen.model.Model;
 import io.concordat.jepsen.model.internal.Broadcast;
 import io.concordat.jepsen.model.internal.MicroOperation;

@@ -61,13 +61,6 @@ public final class Explanation {
         return explain(judgement, recording, problem -> Optional.ofNullable(window));
     }
 
-    static Explanation ofWindowAlone(Window<?> window) {
-        Explanation explanation = new Explanation(
-                withOperations(window.entries().get(0), window.operations()), null, () -> Optional.of(window));
-        explanation.anomalies.add(explanation.byStates(window.culprit()));
-        return explanation;
-    }
-
     private static <S> Problem<S> withOperations(Problem<S> problem, List<Operation> operations) {
         return new Problem<>(problem.model(), problem.initial(), operations);
     }

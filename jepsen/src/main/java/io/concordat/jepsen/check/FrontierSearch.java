@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** The {@link ConfigurationSearch} for any model. */
-public final class FrontierSearch implements SearchAlgorithm {
+final class FrontierSearch implements SearchAlgorithm {
     @Override
     public String name() {
         return "frontier";

@@ -1,14 +1,14 @@
 package io.concordat.jepsen.check;
 
-import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Operation.Interval;
-import io.concordat.jepsen.model.CollectionModels.QueueOrStack;
-import io.concordat.jepsen.model.LockModels.Mutex;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
 import io.concordat.jepsen.model.Model;
-import io.concordat.jepsen.model.RegisterModels.MultiRegister;
-import io.concordat.jepsen.model.RegisterModels.Register;
+import io.concordat.jepsen.model.internal.CollectionModels.QueueOrStack;
+import io.concordat.jepsen.model.internal.LockModels.Mutex;
+import io.concordat.jepsen.model.internal.RegisterModels.MultiRegister;
+import io.concordat.jepsen.model.internal.RegisterModels.Register;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

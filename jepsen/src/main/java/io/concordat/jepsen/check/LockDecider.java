@@ -5,7 +5,7 @@ import io.concordat.jepsen.check.internal.Anomaly;
 import io.concordat.jepsen.check.internal.ExplainingDecider;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Operation.Interval;
-import io.concordat.jepsen.model.LockModels.OwnedMutex;
+import io.concordat.jepsen.model.internal.LockModels.OwnedMutex;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * history is linearizable if and only if these times do not overlap and, with fences, tokens rise in their order.
  * Histories in which an indeterminate acquire may matter are left to other engines.
  */
-public final class LockDecider implements Decider {
+final class LockDecider implements Decider {
     @Override
     public String name() {
         return "lock-cores";

@@ -1,10 +1,10 @@
 package io.concordat.jepsen.check;
 
-import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Recording;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
 import io.concordat.jepsen.history.internal.SafeText;
 import io.concordat.jepsen.model.Models;
 import io.concordat.jepsen.model.internal.MicroOperation;

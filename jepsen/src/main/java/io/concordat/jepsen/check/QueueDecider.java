@@ -2,10 +2,10 @@ package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.check.internal.Anomaly;
 import io.concordat.jepsen.check.internal.ExplainingDecider;
-import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.history.internal.Edn;
 import io.concordat.jepsen.history.internal.SafeText;
-import io.concordat.jepsen.model.CollectionModels.QueueOrStack;
+import io.concordat.jepsen.model.internal.CollectionModels.QueueOrStack;
 import io.concordat.jepsen.model.internal.DrainedQueue;
 import java.util.ArrayList;
 import java.util.Collections;

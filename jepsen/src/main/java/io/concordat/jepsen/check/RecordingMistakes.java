@@ -1,8 +1,8 @@
 package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.check.internal.Quotations;
-import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.history.internal.Edn;
 import io.concordat.jepsen.history.internal.SafeText;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -2,7 +2,7 @@ package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.check.SearchAlgorithm.Decider;
 import io.concordat.jepsen.history.Operation;
-import io.concordat.jepsen.model.RegisterModels.Register;
+import io.concordat.jepsen.model.internal.RegisterModels.Register;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * time. A value certainly held from the first return in its zone to the last call after it. Such zones must not
  * overlap, nor contain the zone of another value.
  */
-public final class RegisterZones implements Decider {
+final class RegisterZones implements Decider {
     @Override
     public String name() {
         return "register-zones";

@@ -1,11 +1,11 @@
 package io.concordat.jepsen.check;
 
-import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.History.Notation;
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Recording;
-import io.concordat.jepsen.model.CollectionModels.QueueOrStack;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
+import io.concordat.jepsen.model.internal.CollectionModels.QueueOrStack;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Depth first with a cache of what was tried (Wing and Gong 1993, Lowe 2016): fast for valid histories. The key of the
  * cache holds only the operations between the first that has not taken effect and the last that has.
  */
-public final class TreeSearch implements SearchAlgorithm {
+final class TreeSearch implements SearchAlgorithm {
     @Override
     public String name() {
         return "tree";

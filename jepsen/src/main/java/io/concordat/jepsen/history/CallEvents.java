@@ -1,6 +1,6 @@
 package io.concordat.jepsen.history;
 
-import io.concordat.jepsen.history.Edn.Keyword;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.HashMap;

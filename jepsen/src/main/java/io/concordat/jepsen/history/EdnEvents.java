@@ -1,7 +1,8 @@
 package io.concordat.jepsen.history;
 
-import io.concordat.jepsen.history.Edn.EdnException;
-import io.concordat.jepsen.history.Edn.Keyword;
+import io.concordat.jepsen.history.internal.Edn;
+import io.concordat.jepsen.history.internal.Edn.EdnException;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
 import io.concordat.jepsen.history.internal.SafeText;
 import java.io.IOException;
 import java.io.Reader;

@@ -1,8 +1,8 @@
 package io.concordat.jepsen.history;
 
-import io.concordat.jepsen.history.Edn.EdnException;
-import io.concordat.jepsen.history.Edn.Keyword;
-import io.concordat.jepsen.history.Edn.Symbol;
+import io.concordat.jepsen.history.internal.Edn.EdnException;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
+import io.concordat.jepsen.history.internal.Edn.Symbol;
 import io.concordat.jepsen.history.internal.SafeText;
 import io.concordat.net.internal.text.SavedText;
 import java.io.IOException;

@@ -1,8 +1,9 @@
 package io.concordat.jepsen.history;
 
-import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.History.Notation;
+import io.concordat.jepsen.history.internal.Edn;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
 import io.concordat.jepsen.history.internal.SafeText;
 import java.util.ArrayList;
 import java.util.Collection;

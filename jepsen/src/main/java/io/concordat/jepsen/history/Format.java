@@ -1,8 +1,8 @@
 package io.concordat.jepsen.history;
 
-import io.concordat.jepsen.history.Edn.EdnException;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.History.Notation;
+import io.concordat.jepsen.history.internal.Edn.EdnException;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.concordat.jepsen.history;
 
-import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.History.Notation;
 import io.concordat.jepsen.history.Operation.Interval;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

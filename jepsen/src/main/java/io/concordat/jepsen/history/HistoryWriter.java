@@ -1,5 +1,6 @@
 package io.concordat.jepsen.history;
 
+import io.concordat.jepsen.history.internal.Edn;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Comparator;

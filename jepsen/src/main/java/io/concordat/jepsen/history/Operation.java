@@ -1,6 +1,7 @@
 package io.concordat.jepsen.history;
 
 import io.concordat.jepsen.history.History.MalformedHistoryException;
+import io.concordat.jepsen.history.internal.Edn;
 import io.concordat.jepsen.history.internal.SafeText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

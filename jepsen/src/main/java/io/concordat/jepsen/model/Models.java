@@ -1,22 +1,24 @@
 package io.concordat.jepsen.model;
 
-import io.concordat.jepsen.history.Edn;
-import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.EdnReader;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.History.Notation;
 import io.concordat.jepsen.history.HistoryBuilder;
-import io.concordat.jepsen.model.CollectionModels.ElementSet;
-import io.concordat.jepsen.model.CollectionModels.QueueOrStack;
-import io.concordat.jepsen.model.LockModels.Mutex;
-import io.concordat.jepsen.model.LockModels.OwnedMutex;
-import io.concordat.jepsen.model.LockModels.ReadWriteLock;
-import io.concordat.jepsen.model.LockModels.Semaphore;
-import io.concordat.jepsen.model.RegisterModels.KeyValue;
-import io.concordat.jepsen.model.RegisterModels.MultiRegister;
-import io.concordat.jepsen.model.RegisterModels.Register;
+import io.concordat.jepsen.history.internal.Edn;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
 import io.concordat.jepsen.model.internal.Bank;
 import io.concordat.jepsen.model.internal.Broadcast;
+import io.concordat.jepsen.model.internal.CollectionModels.ElementSet;
+import io.concordat.jepsen.model.internal.CollectionModels.QueueOrStack;
+import io.concordat.jepsen.model.internal.Counter;
+import io.concordat.jepsen.model.internal.Limiter;
+import io.concordat.jepsen.model.internal.LockModels.Mutex;
+import io.concordat.jepsen.model.internal.LockModels.OwnedMutex;
+import io.concordat.jepsen.model.internal.LockModels.ReadWriteLock;
+import io.concordat.jepsen.model.internal.LockModels.Semaphore;
+import io.concordat.jepsen.model.internal.RegisterModels.KeyValue;
+import io.concordat.jepsen.model.internal.RegisterModels.MultiRegister;
+import io.concordat.jepsen.model.internal.RegisterModels.Register;
 import io.concordat.jepsen.model.internal.Transactions;
 import java.util.Arrays;
 import java.util.Collection;
@@ -120,7 +122,7 @@ public final class Models {
     private static @Nullable Object parsed(String text) {
         try {
             return EdnReader.parse(text);
-        } catch (io.concordat.jepsen.history.Edn.EdnException e) {
+        } catch (io.concordat.jepsen.history.internal.Edn.EdnException e) {
             throw new MalformedHistoryException("'" + text + "' is no initial value: " + e.getMessage());
         }
     }

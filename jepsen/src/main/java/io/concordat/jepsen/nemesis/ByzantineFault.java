@@ -2,7 +2,7 @@ package io.concordat.jepsen.nemesis;
 
 import io.concordat.jepsen.cluster.TestedCluster;
 import io.concordat.jepsen.nemesis.Nemesis.Fault;
-import io.concordat.node.NodeProcesses;
+import io.concordat.node.internal.launch.NodeProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.jepsen.internal.TestedMachine;
-import io.concordat.node.NodeMain;
+import io.concordat.node.internal.launch.NodeMain;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.services.Services;
 import io.concordat.services.counter.CounterMessages;

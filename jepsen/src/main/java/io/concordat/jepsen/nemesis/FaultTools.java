@@ -3,7 +3,7 @@ package io.concordat.jepsen.nemesis;
 import io.concordat.files.NodeFile;
 import io.concordat.jepsen.cluster.TestedCluster;
 import io.concordat.jepsen.cluster.TestedCluster.Addresses;
-import io.concordat.node.NodeMain;
+import io.concordat.node.internal.launch.NodeMain;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.concordat.config.internal.FaultModel;
 import io.concordat.jepsen.cluster.LinkConditions;
 import io.concordat.jepsen.cluster.Network;
 import io.concordat.jepsen.cluster.TestedCluster;
-import io.concordat.node.NodeProcesses;
+import io.concordat.node.internal.launch.NodeProcesses;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.concordat.jepsen.run;
 
 import io.concordat.jepsen.cluster.TestedCluster;
-import io.concordat.jepsen.history.Edn;
-import io.concordat.jepsen.history.Edn.Keyword;
+import io.concordat.jepsen.history.internal.Edn;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
 import io.concordat.jepsen.model.Model;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.storage.DurableFiles;
 import java.io.BufferedWriter;
 import java.io.IOException;

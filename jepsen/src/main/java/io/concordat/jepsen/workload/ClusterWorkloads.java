@@ -1,10 +1,11 @@
 package io.concordat.jepsen.workload;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.jepsen.model.Counter;
-import io.concordat.jepsen.model.RegisterModels.Register;
+import io.concordat.jepsen.model.internal.Counter;
+import io.concordat.jepsen.model.internal.RegisterModels.Register;
 import io.concordat.jepsen.workload.CallWorkload.Answer;
 import io.concordat.jepsen.workload.CallWorkload.Call;
+import io.concordat.jepsen.workload.internal.RegisterService;
 import io.concordat.services.ServiceCatalog.CounterProvider;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.counter.CounterClient;

@@ -1,12 +1,12 @@
 package io.concordat.jepsen.workload;
 
 import io.concordat.error.ErrorCode;
-import io.concordat.jepsen.model.LockModels.OwnedMutex;
-import io.concordat.jepsen.model.LockModels.ReadWriteLock;
-import io.concordat.jepsen.model.LockModels.Semaphore;
 import io.concordat.jepsen.model.Model;
+import io.concordat.jepsen.model.internal.LockModels.OwnedMutex;
+import io.concordat.jepsen.model.internal.LockModels.ReadWriteLock;
+import io.concordat.jepsen.model.internal.LockModels.Semaphore;
 import io.concordat.jepsen.workload.ClusterWorkload.WorkloadClient;
-import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.internal.connection.ClusterConnection;
 import io.concordat.services.ServiceCatalog.LockProvider;
 import io.concordat.services.lock.FencedResource;
 import io.concordat.services.lock.FencedResource.StaleFenceException;
@@ -37,7 +37,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * lease has expired by the client's clock. When the lease expires first, the history gets a release without an answer
  * at that moment: another client may acquire the lock at any later time.
  */
-public final class LockWorkload implements ClusterWorkload {
+final class LockWorkload implements ClusterWorkload {
     private static final int LOCKS = 8;
     private static final int PERMITS = 3;
     private static final Duration TTL = Duration.ofSeconds(2);

@@ -1,12 +1,12 @@
 package io.concordat.jepsen.broken;
 
 import io.concordat.client.ClientSession;
-import io.concordat.jepsen.model.Counter;
 import io.concordat.jepsen.model.Model;
+import io.concordat.jepsen.model.internal.Counter;
 import io.concordat.jepsen.workload.ClusterWorkload;
 import io.concordat.jepsen.workload.ClusterWorkload.WorkloadClient;
 import io.concordat.jepsen.workload.OperationRecorder;
-import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.internal.connection.ClusterConnection;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.counter.CounterClient;
 import io.concordat.services.counter.CounterClient.CounterResult;

@@ -5,7 +5,7 @@ import io.concordat.api.ServiceProvider;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
-import io.concordat.jepsen.workload.RegisterService;
+import io.concordat.jepsen.workload.internal.RegisterService;
 
 /** Registers with one thing wrong each, under the true ones' name. */
 final class BrokenRegisters {

@@ -73,7 +73,8 @@ class PlantedViolationsTest {
         assertThat(window.confirmed()).as("confirmed: " + what).isTrue();
         assertThat(window.culprit().process()).as("culprit of " + what).isEqualTo(INTRUDER);
         assertThat(window.operations().size()).as("window of " + what).isLessThan(12);
-        String page = ViolationPage.of(what, window);
+        String page =
+                Explanation.withWindow(judgement, null, window).orElseThrow().page(what);
         assertThat(page)
                 .contains("class=\"culprit\"", "Confirmed by a second engine")
                 .doesNotContain("src=", "href=");

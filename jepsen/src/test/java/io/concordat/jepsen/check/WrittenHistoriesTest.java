@@ -2,8 +2,6 @@ package io.concordat.jepsen.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.jepsen.history.Edn;
-import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.EdnReader;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.History.Notation;
@@ -12,6 +10,8 @@ import io.concordat.jepsen.history.HistoryEvent;
 import io.concordat.jepsen.history.HistoryFile;
 import io.concordat.jepsen.history.HistoryWriter;
 import io.concordat.jepsen.history.Recording;
+import io.concordat.jepsen.history.internal.Edn;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
 import java.io.IOException;
 import java.io.StringReader;
 import java.math.BigDecimal;

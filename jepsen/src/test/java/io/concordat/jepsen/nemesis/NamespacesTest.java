@@ -3,7 +3,7 @@ package io.concordat.jepsen.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.jepsen.nemesis.Nemeses.Selection;
 import io.concordat.node.ClusterInit;
-import io.concordat.node.NodeProcesses;
+import io.concordat.node.internal.launch.NodeProcesses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -11,7 +11,7 @@ import io.concordat.jepsen.cluster.LinkConditions;
 import io.concordat.jepsen.history.History.Notation;
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.HistoryEvent;
-import io.concordat.jepsen.model.RegisterModels.Register;
+import io.concordat.jepsen.model.internal.RegisterModels.Register;
 import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
 import io.concordat.jepsen.nemesis.Nemeses;
 import java.nio.file.Path;

@@ -12,6 +12,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.files.BackupHead;
 import io.concordat.files.BackupWriter;
+import io.concordat.remote.internal.connection.ClientResources;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,6 +6,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.TlsSettings;
 import io.concordat.net.internal.certificate.TlsCertificates;
+import io.concordat.remote.internal.connection.KnownCluster;
 import io.concordat.remote.internal.forming.PeerLookup;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -14,6 +14,10 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
+import io.concordat.remote.internal.Protocols;
+import io.concordat.remote.internal.connection.ClientResources;
+import io.concordat.remote.internal.connection.ClusterConnection;
+import io.concordat.remote.internal.connection.KnownCluster;
 import io.concordat.services.counter.CounterClient;
 import io.concordat.services.limiter.LimiterClient;
 import io.concordat.services.limiter.LocalLimiter;
@@ -138,7 +142,7 @@ public final class ConcordatClient implements AutoCloseable {
 
     ClientGroup clientGroup(String name) {
         try {
-            return groups.clientGroup(name);
+            return groups.group(name);
         } catch (ConfigRefused e) {
             throw e.asIllegalArgument();
         }

@@ -12,6 +12,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.Receipt;
 import io.concordat.remote.internal.EpochProofs;
+import io.concordat.remote.internal.connection.ClientResources;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -21,7 +21,7 @@ import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.directory.ChosenSettings;
 import io.concordat.node.internal.directory.InitialSettings;
 import io.concordat.node.internal.directory.NewHome;
-import io.concordat.remote.Protocols;
+import io.concordat.remote.internal.Protocols;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.Volume;
 import java.io.IOException;

@@ -13,6 +13,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.error.StartRefused;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.services.ServiceCatalog;
 import io.concordat.services.Services;
 import java.nio.file.Path;

@@ -12,6 +12,7 @@ import io.concordat.client.MemberAddress;
 import io.concordat.error.StartRefused;
 import io.concordat.net.SecretFile;
 import io.concordat.node.internal.forming.FormingNode;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ClientBuilder;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;

@@ -14,6 +14,7 @@ import io.concordat.files.AddressOverrides;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.launch.RunningNode;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.services.counter.CounterClient;
 import io.concordat.storage.DurableFiles;

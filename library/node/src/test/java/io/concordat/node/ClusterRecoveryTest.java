@@ -18,6 +18,8 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
+import io.concordat.node.internal.launch.RunningNode;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.node.internal.restore.MemberLogs;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;

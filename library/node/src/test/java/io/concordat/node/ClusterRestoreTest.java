@@ -17,6 +17,8 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.launch.RunningNode;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.node.internal.restore.UnfinishedRestore;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;

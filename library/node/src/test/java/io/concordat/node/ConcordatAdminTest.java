@@ -15,6 +15,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.NewMember;
 import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.protocol.Receipt;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;

@@ -13,6 +13,7 @@ import io.concordat.client.ClientGroup;
 import io.concordat.client.MemberStatus;
 import io.concordat.client.ServiceContext;
 import io.concordat.files.ClientFile;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.protocol.Receipt;
 import io.concordat.remote.ClusterStatus;
 import io.concordat.remote.ConcordatAdmin;

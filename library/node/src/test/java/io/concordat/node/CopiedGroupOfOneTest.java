@@ -17,6 +17,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.client.MemberAddress;
 import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.process.PortAllocator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -14,6 +14,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Right;
 import io.concordat.node.internal.member.HostedNode;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import java.nio.file.Path;
 import java.time.Duration;

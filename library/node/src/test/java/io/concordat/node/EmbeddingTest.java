@@ -15,6 +15,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.storage.DurableFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -16,6 +16,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.node.Founding.Result;
 import io.concordat.node.internal.founding.FounderDirectory;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;

@@ -14,6 +14,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.NewMember;
 import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -7,6 +7,7 @@ import io.concordat.api.Node;
 import io.concordat.bytes.Bytes;
 import io.concordat.crypto.internal.NativeKey;
 import io.concordat.crypto.internal.NativeProvider;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatClient;
 import java.io.File;
 import java.io.InputStream;

@@ -10,6 +10,8 @@ import io.concordat.api.Node;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.error.StartRefused;
+import io.concordat.node.internal.launch.RunningNode;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
 import java.io.IOException;

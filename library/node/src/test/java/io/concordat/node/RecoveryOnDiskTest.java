@@ -14,6 +14,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.node.internal.directory.HomeSwap;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.storage.Volume;
 import java.io.IOException;

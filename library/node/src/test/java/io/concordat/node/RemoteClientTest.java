@@ -10,6 +10,7 @@ import io.concordat.api.Group;
 import io.concordat.api.Node;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.services.counter.CounterClient.CounterResult;

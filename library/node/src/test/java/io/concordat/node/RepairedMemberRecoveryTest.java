@@ -11,6 +11,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.error.StartRefused;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.node.internal.restore.MemberLogs;
 import java.nio.file.Files;
 import java.nio.file.Path;

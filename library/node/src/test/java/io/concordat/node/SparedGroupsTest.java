@@ -14,7 +14,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.NodeFile;
 import io.concordat.protocol.ProofRules;
-import io.concordat.remote.Protocols;
+import io.concordat.remote.internal.Protocols;
 import io.concordat.storage.OfflineVerify;
 import java.nio.file.Path;
 import java.util.List;

@@ -14,6 +14,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.crypto.internal.NativeProvider;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.runtime.internal.Uninterruptibly;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -11,6 +11,8 @@ import io.concordat.error.StartRefused;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.NodeFile;
+import io.concordat.node.internal.launch.RunningNode;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.Backup;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;

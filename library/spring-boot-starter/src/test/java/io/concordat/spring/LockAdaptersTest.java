@@ -12,7 +12,7 @@ import io.concordat.api.OutcomeException;
 import io.concordat.bytes.Bytes;
 import io.concordat.net.SecretFile;
 import io.concordat.node.ClusterInit;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.services.lock.Election;

@@ -6,7 +6,7 @@ import io.concordat.Concordat;
 import io.concordat.api.Node;
 import io.concordat.error.StartRefused;
 import io.concordat.node.ClusterInit;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

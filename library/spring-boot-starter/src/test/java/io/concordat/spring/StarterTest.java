@@ -8,7 +8,7 @@ import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
 import io.concordat.net.SecretFile;
 import io.concordat.node.ClusterInit;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -13,7 +13,7 @@ import io.concordat.api.Outcome;
 import io.concordat.api.TypedGroup;
 import io.concordat.bytes.Bytes;
 import io.concordat.node.ClusterInit;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.CallTraces;
 import io.concordat.remote.ConcordatClient;
 import io.micrometer.observation.Observation;

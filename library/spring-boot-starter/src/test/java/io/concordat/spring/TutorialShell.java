@@ -3,7 +3,7 @@ package io.concordat.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.node.ClusterInit;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.concordat.acceptance.busy;
 
-import io.concordat.node.NodeProcesses.NodeMemory;
+import io.concordat.node.internal.launch.NodeProcesses.NodeMemory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;

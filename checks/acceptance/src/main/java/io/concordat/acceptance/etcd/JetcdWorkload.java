@@ -1,12 +1,12 @@
 package io.concordat.acceptance.etcd;
 
 import io.concordat.etcd.internal.state.EtcdError;
-import io.concordat.jepsen.model.Counter;
 import io.concordat.jepsen.model.Model;
-import io.concordat.jepsen.model.RegisterModels.Register;
+import io.concordat.jepsen.model.internal.Counter;
+import io.concordat.jepsen.model.internal.RegisterModels.Register;
 import io.concordat.jepsen.workload.ClusterWorkload;
 import io.concordat.jepsen.workload.OperationRecorder;
-import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.internal.connection.ClusterConnection;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;

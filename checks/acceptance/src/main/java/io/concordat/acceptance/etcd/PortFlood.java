@@ -9,7 +9,7 @@ import io.concordat.net.TlsIdentity;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
 import io.concordat.net.internal.trust.Hello;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.services.Services;
 import io.concordat.services.counter.CounterClient;

@@ -1,6 +1,6 @@
 package io.concordat.acceptance.operator;
 
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.util.Map;

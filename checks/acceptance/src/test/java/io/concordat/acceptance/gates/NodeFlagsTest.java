@@ -2,7 +2,7 @@ package io.concordat.acceptance.gates;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.node.NodeProcesses.NodeMemory;
+import io.concordat.node.internal.launch.NodeProcesses.NodeMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.inspect.DecodedValue;
 import io.concordat.error.ErrorCode;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.records.RecordMachine;
 import io.concordat.records.internal.version.MachineVersion;
 import java.io.IOException;

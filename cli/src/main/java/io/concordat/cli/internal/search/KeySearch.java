@@ -1,7 +1,7 @@
 package io.concordat.cli.internal.search;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;

@@ -3,7 +3,7 @@ package io.concordat.cli.internal.search;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import io.concordat.bytes.Bytes;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.text.Normalizer;

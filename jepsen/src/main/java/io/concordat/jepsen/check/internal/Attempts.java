@@ -2,9 +2,9 @@ package io.concordat.jepsen.check.internal;
 
 import io.concordat.jepsen.check.Problem;
 import io.concordat.jepsen.check.Window;
-import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.history.internal.Edn;
 import io.concordat.jepsen.history.internal.SafeText;
 import java.util.ArrayList;
 import java.util.BitSet;

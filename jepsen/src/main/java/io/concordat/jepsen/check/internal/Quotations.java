@@ -1,9 +1,9 @@
 package io.concordat.jepsen.check.internal;
 
 import io.concordat.jepsen.check.internal.Anomaly.Dependency;
-import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Recording;
+import io.concordat.jepsen.history.internal.Edn;
 import io.concordat.jepsen.history.internal.SafeText;
 import io.concordat.jepsen.model.internal.MicroOperation;
 import java.util.ArrayList;

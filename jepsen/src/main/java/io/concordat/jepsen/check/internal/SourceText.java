@@ -1,8 +1,8 @@
 package io.concordat.jepsen.check.internal;
 
-import io.concordat.jepsen.history.Edn;
-import io.concordat.jepsen.history.Edn.EdnException;
 import io.concordat.jepsen.history.EdnReader;
+import io.concordat.jepsen.history.internal.Edn;
+import io.concordat.jepsen.history.internal.Edn.EdnException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.concordat.jepsen.model.internal;
 
-import io.concordat.jepsen.history.Edn;
-import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.history.internal.Edn;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
 import io.concordat.jepsen.model.Model;
 import java.math.BigDecimal;
 import java.util.HashMap;

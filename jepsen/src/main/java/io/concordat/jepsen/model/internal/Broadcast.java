@@ -1,8 +1,8 @@
 package io.concordat.jepsen.model.internal;
 
 import io.concordat.jepsen.history.Operation;
-import io.concordat.jepsen.model.CollectionModels.ElementSet;
 import io.concordat.jepsen.model.Model;
+import io.concordat.jepsen.model.internal.CollectionModels.ElementSet;
 import java.util.Collection;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package io.concordat.jepsen.model.internal;
 
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Operation.Interval;
-import io.concordat.jepsen.model.CollectionModels.QueueOrStack;
-import io.concordat.jepsen.model.CollectionModels.Sequence;
 import io.concordat.jepsen.model.Model;
+import io.concordat.jepsen.model.internal.CollectionModels.QueueOrStack;
+import io.concordat.jepsen.model.internal.CollectionModels.Sequence;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

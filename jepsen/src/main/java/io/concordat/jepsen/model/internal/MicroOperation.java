@@ -1,8 +1,8 @@
 package io.concordat.jepsen.model.internal;
 
-import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.concordat.jepsen.model.internal;
 
-import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.history.internal.Edn;
 import io.concordat.jepsen.model.Model;
 import io.concordat.jepsen.model.internal.MicroOperation.Kind;
 import java.util.ArrayList;

@@ -17,7 +17,7 @@ import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.HostAddress;
-import io.concordat.remote.Protocols;
+import io.concordat.remote.internal.Protocols;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -23,7 +23,7 @@ import io.concordat.node.internal.directory.InitialGroups;
 import io.concordat.node.internal.directory.InitialSettings;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.member.NodeHeap;
-import io.concordat.remote.Protocols;
+import io.concordat.remote.internal.Protocols;
 import io.concordat.remote.internal.forming.FormSettings;
 import io.concordat.remote.internal.forming.FormingAnswer;
 import io.concordat.remote.internal.forming.Peer;

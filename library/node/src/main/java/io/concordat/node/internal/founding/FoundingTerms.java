@@ -20,7 +20,7 @@ import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.directory.ChosenSettings;
 import io.concordat.node.internal.directory.InitialSettings;
 import io.concordat.remote.ClientLines;
-import io.concordat.remote.Protocols;
+import io.concordat.remote.internal.Protocols;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -6,7 +6,7 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.CertificateWarnings;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.Redundancy;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import io.concordat.node.internal.meters.DiskSpace;
 import io.concordat.runtime.internal.StatusConditions;
 import io.concordat.transport.wire.CertificateWire.CertificateStatus;

@@ -2,7 +2,7 @@ package io.concordat.node.internal.http;
 
 import io.concordat.engine.internal.execution.usage.CallTotals;
 import io.concordat.engine.internal.execution.usage.NodeUsage;
-import io.concordat.node.Json;
+import io.concordat.node.internal.json.Json;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;

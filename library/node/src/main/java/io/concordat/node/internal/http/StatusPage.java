@@ -1,7 +1,7 @@
 package io.concordat.node.internal.http;
 
-import io.concordat.node.Json;
 import io.concordat.node.internal.http.SingleRequest.Answer;
+import io.concordat.node.internal.json.Json;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.meters.DiskSpace;
 import io.concordat.runtime.internal.Logs;

@@ -18,7 +18,7 @@ import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.member.LastingParts;
 import io.concordat.node.internal.member.NodeStores;
 import io.concordat.node.internal.process.NodeShutdown;
-import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.internal.connection.ClusterConnection;
 import io.concordat.runtime.ThreadRuntime;
 import io.concordat.runtime.internal.Libraries;
 import java.io.IOException;

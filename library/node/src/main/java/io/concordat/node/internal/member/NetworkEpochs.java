@@ -20,7 +20,6 @@ import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.memory.internal.MemoryReport;
 import io.concordat.memory.internal.MemorySetting;
 import io.concordat.net.NettyTransport;
-import io.concordat.node.RunningNode;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.meters.CertificateGauges;
@@ -38,7 +37,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The epochs of a {@link RunningNode}: its connections and its directory follow them. */
+/** The epochs of a running node: its connections and its directory follow them. */
 public final class NetworkEpochs extends NodeEpochs {
     public final NodeDirectory directory;
     public final NettyTransport transport;

@@ -32,7 +32,7 @@ import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.IneffectiveSettings;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.meters.NodeGauge;
-import io.concordat.remote.Protocols;
+import io.concordat.remote.internal.Protocols;
 import io.concordat.runtime.internal.DescriptorBudget;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.storage.RocksDisk;

@@ -10,7 +10,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.node.internal.directory.NodeDirectory;
-import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.internal.connection.ClusterConnection;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.concordat.node.internal.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.config.Limits;
-import io.concordat.node.PortAllocator;
+import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.runtime.internal.PortBudget;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,7 +2,6 @@ package io.concordat.node.internal.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.node.PortAllocator;
 import org.junit.jupiter.api.Test;
 
 class PortClaimsTest {

@@ -1,4 +1,4 @@
-package io.concordat.remote;
+package io.concordat.remote.internal.connection;
 
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.Frame;

@@ -1,4 +1,4 @@
-package io.concordat.remote;
+package io.concordat.remote.internal.connection;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -32,6 +32,7 @@ import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.remote.internal.EpochProofs;
+import io.concordat.remote.internal.Protocols;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Transport.ClientDialer;
 import java.io.IOException;
@@ -56,7 +57,7 @@ import org.slf4j.Logger;
  * The threads, the epochs and the TLS identity of clients. Clients of one cluster with one key share them, but no
  * connection and no session. They end with the last of these clients. Thread-safe.
  */
-final class ClientResources {
+public final class ClientResources {
     private static final Map<String, ClientResources> SHARED = new HashMap<>();
     private static final Duration SEARCH = Duration.ofSeconds(5);
     private static final Logger LOG = Logs.of(ClientResources.class);
@@ -78,7 +79,7 @@ final class ClientResources {
     private int users = 1;
 
     /** For one user alone. */
-    ClientResources(KnownCluster known, ClientIdentity client, int ioThreads) {
+    public ClientResources(KnownCluster known, ClientIdentity client, int ioThreads) {
         TlsSettings.refuseUnused(known.first(), client.certificates());
         this.cluster = known.first();
         this.directory = known.directory();
@@ -168,21 +169,21 @@ final class ClientResources {
         }
     }
 
-    ClusterFile first() {
+    public ClusterFile first() {
         return cluster;
     }
 
     /** For another client, which starts from the newest known epoch and writes no file. */
-    KnownCluster known() {
+    public KnownCluster known() {
         return new KnownCluster(cluster, epochs.history(), null, overrides);
     }
 
-    ClientIdentity identity() {
+    public ClientIdentity identity() {
         return new ClientIdentity(identity, certificates);
     }
 
     /** The cluster in the newest epoch whose configuration is known. */
-    ClusterFile present() {
+    public ClusterFile present() {
         Configuration configuration = epochs.newestConfiguration();
         return configuration == null ? cluster : cluster.at(configuration);
     }
@@ -234,7 +235,7 @@ final class ClientResources {
         return new NamedGroup(name, number, epochs, connections, firstContact);
     }
 
-    boolean hasRemoved(int group) {
+    public boolean hasRemoved(int group) {
         return epochs.hasRemoved(group);
     }
 
@@ -244,7 +245,7 @@ final class ClientResources {
     }
 
     /** Asks the members for later epochs, and waits a few seconds at most. */
-    void refresh() {
+    public void refresh() {
         try (ClusterClient client = newClientOfAllGroups()) {
             refresh(client);
         }
@@ -254,7 +255,7 @@ final class ClientResources {
         Futures.await(ClusterChanges.through(client).refresh(SEARCH), SEARCH);
     }
 
-    EpochProofs proofs() {
+    public EpochProofs proofs() {
         return new EpochProofs(
                 cluster,
                 epochs.history(),
@@ -283,20 +284,20 @@ final class ClientResources {
         }
     }
 
-    Executor callbacks() {
+    public Executor callbacks() {
         return threads.callbacks();
     }
 
-    SharedConnections newConnections() {
+    public SharedConnections newConnections() {
         return new SharedConnections(dialer, epochs::hasRemoved);
     }
 
-    ClusterClient newClient(int group, SharedConnections connections, Executor callbacks) {
+    public ClusterClient newClient(int group, SharedConnections connections, Executor callbacks) {
         return newClient(group, connections.dialer(group), callbacks);
     }
 
     /** A client of group 0 with connections of its own, on which it may ask about any group. */
-    ClusterClient newClientOfAllGroups() {
+    public ClusterClient newClientOfAllGroups() {
         ClientDialer own = new ClientDialer() {
             @Override
             public void dial(int node, Listener listener) {
@@ -336,7 +337,7 @@ final class ClientResources {
         }
     }
 
-    void release() {
+    public void release() {
         synchronized (SHARED) {
             if (--users > 0) {
                 return;

@@ -1,4 +1,4 @@
-package io.concordat.node;
+package io.concordat.node.internal.launch;
 
 import io.concordat.NodeProvider;
 import io.concordat.api.Node;

@@ -1,9 +1,10 @@
-package io.concordat.remote;
+package io.concordat.remote.internal.connection;
 
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
+import io.concordat.remote.ConcordatClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
-package io.concordat.node;
+package io.concordat.node.internal.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.node.NodeMain.LogRotation;
+import io.concordat.node.internal.launch.NodeMain.LogRotation;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,9 @@
-package io.concordat.jepsen.model;
+package io.concordat.jepsen.model.internal;
 
-import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
+import io.concordat.jepsen.model.Model;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.concordat.remote;
+package io.concordat.remote.internal.connection;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;

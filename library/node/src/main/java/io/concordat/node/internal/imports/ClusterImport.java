@@ -1,4 +1,4 @@
-package io.concordat.node;
+package io.concordat.node.internal.imports;
 
 import io.concordat.api.DumpReader;
 import io.concordat.change.Configuration;
@@ -8,6 +8,9 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.InputFile;
 import io.concordat.files.OutputDirectory;
+import io.concordat.node.ClusterInit;
+import io.concordat.node.ClusterRestore;
+import io.concordat.node.RestoredCluster;
 import io.concordat.node.internal.restore.FloorChoice;
 import io.concordat.node.internal.restore.ServiceDump;
 import io.concordat.node.internal.restore.SuccessorCluster;

@@ -1,6 +1,5 @@
-package io.concordat.node;
+package io.concordat.node.internal.process;
 
-import io.concordat.node.internal.process.PortClaims;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,4 +1,4 @@
-package io.concordat.node;
+package io.concordat.node.internal.launch;
 
 import io.concordat.api.Condition;
 import io.concordat.api.Group;
@@ -53,7 +53,7 @@ import io.concordat.node.internal.member.NodeEpochs;
 import io.concordat.node.internal.member.NodeStores;
 import io.concordat.node.internal.member.Resignation;
 import io.concordat.node.internal.process.NodeShutdown;
-import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.internal.connection.ClusterConnection;
 import io.concordat.runtime.ThreadRuntime;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.storage.DataDirectory;
@@ -128,7 +128,7 @@ public final class RunningNode extends HostedNode {
      * @param machines of the groups that are not made of services
      * @param customizer may change the parts of the node: tests make Byzantine nodes with it
      */
-    static RunningNode start(
+    public static RunningNode start(
             NodeFile own,
             Path home,
             SortedMap<String, Supplier<StateMachine>> machines,

@@ -1,4 +1,4 @@
-package io.concordat.node;
+package io.concordat.node.internal.launch;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
@@ -7,8 +7,8 @@ import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
-import io.concordat.node.NodeMain.LogRotation;
 import io.concordat.node.internal.directory.NodeHomes;
+import io.concordat.node.internal.launch.NodeMain.LogRotation;
 import io.concordat.node.internal.process.CompilerOptions;
 import io.concordat.node.internal.process.DirectoryHolder;
 import io.concordat.node.internal.process.HugePages;

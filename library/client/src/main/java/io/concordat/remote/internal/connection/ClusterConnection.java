@@ -1,7 +1,6 @@
-package io.concordat.remote;
+package io.concordat.remote.internal.connection;
 
 import io.concordat.api.CallObserver;
-import io.concordat.api.Group;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.ClientShutdown;
@@ -148,7 +147,7 @@ public final class ClusterConnection implements AutoCloseable {
             firstContact.set(0);
         }
 
-        Groups(KnownCluster cluster, ClientIdentity identity, Duration session, Duration timeout) {
+        public Groups(KnownCluster cluster, ClientIdentity identity, Duration session, Duration timeout) {
             this.cluster = cluster;
             this.identity = identity;
             this.session = session;
@@ -171,11 +170,7 @@ public final class ClusterConnection implements AutoCloseable {
         }
 
         /** Throws {@code ConfigRefused} with the names of all groups if there is no such group. */
-        public Group group(String name) {
-            return clientGroup(name);
-        }
-
-        ClientGroup clientGroup(String name) {
+        public ClientGroup group(String name) {
             ClientResources used;
             synchronized (this) {
                 used = resources();
@@ -197,7 +192,7 @@ public final class ClusterConnection implements AutoCloseable {
             }
         }
 
-        synchronized ClientResources resources() {
+        public synchronized ClientResources resources() {
             if (closed) {
                 throw new IllegalStateException("the client is closed");
             }
@@ -229,17 +224,17 @@ public final class ClusterConnection implements AutoCloseable {
             return new Connected(named, group);
         }
 
-        synchronized void observeCalls(CallObserver next) {
+        public synchronized void observeCalls(CallObserver next) {
             CallObserver chosen = FallbackObserver.choose(observer, next);
             observer = chosen;
             groups.values().forEach(each -> each.group().observeCalls(chosen));
         }
 
-        void setSessionTimeToLive(Duration timeToLive) {
+        public void setSessionTimeToLive(Duration timeToLive) {
             session = timeToLive;
         }
 
-        boolean isClosed() {
+        public boolean isClosed() {
             return closed;
         }
 

@@ -1,7 +1,10 @@
-package io.concordat.node;
+package io.concordat.node.internal.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.node.ClusterInit;
+import io.concordat.node.Eventually;
+import io.concordat.node.internal.process.PortAllocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,8 @@
-package io.concordat.jepsen.model;
+package io.concordat.jepsen.model.internal;
 
-import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.history.internal.Edn.Keyword;
+import io.concordat.jepsen.model.Model;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

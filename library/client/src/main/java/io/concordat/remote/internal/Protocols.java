@@ -1,4 +1,4 @@
-package io.concordat.remote;
+package io.concordat.remote.internal;
 
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;

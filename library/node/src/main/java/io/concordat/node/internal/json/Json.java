@@ -1,4 +1,4 @@
-package io.concordat.node;
+package io.concordat.node.internal.json;
 
 import java.util.LinkedHashMap;
 import java.util.List;

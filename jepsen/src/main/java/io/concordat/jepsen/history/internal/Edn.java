@@ -1,6 +1,5 @@
-package io.concordat.jepsen.history;
+package io.concordat.jepsen.history.internal;
 
-import io.concordat.jepsen.history.internal.SafeText;
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Map;

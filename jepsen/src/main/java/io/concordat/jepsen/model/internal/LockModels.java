@@ -1,7 +1,8 @@
-package io.concordat.jepsen.model;
+package io.concordat.jepsen.model.internal;
 
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.model.Model;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.concordat.node;
+package io.concordat.node.internal.launch;
 
 import io.concordat.api.StateMachine;
 import io.concordat.engine.HostSetup;

@@ -1,4 +1,4 @@
-package io.concordat.jepsen.workload;
+package io.concordat.jepsen.workload.internal;
 
 import io.concordat.api.Codec;
 import io.concordat.api.Command;

@@ -1,4 +1,4 @@
-package io.concordat.remote;
+package io.concordat.remote.internal.connection;
 
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.files.AddressOverrides;
@@ -14,17 +14,18 @@ import org.jspecify.annotations.Nullable;
  * @param first epoch 0
  * @param directory where the file of later epochs is kept; null if there is none
  */
-record KnownCluster(ClusterFile first, EpochHistory history, @Nullable Path directory, AddressOverrides addresses) {
-    KnownCluster(ClusterFile first, EpochHistory history, @Nullable Path directory) {
+public record KnownCluster(
+        ClusterFile first, EpochHistory history, @Nullable Path directory, AddressOverrides addresses) {
+    public KnownCluster(ClusterFile first, EpochHistory history, @Nullable Path directory) {
         this(first, history, directory, directory == null ? AddressOverrides.NONE : AddressOverrides.read(directory));
     }
 
     /** Takes only the local addresses from {@code directory}, and writes nothing there. */
-    static KnownCluster addressedBy(Path directory, ClusterFile first, EpochHistory history) {
+    public static KnownCluster addressedBy(Path directory, ClusterFile first, EpochHistory history) {
         return new KnownCluster(first, history, null, AddressOverrides.read(directory));
     }
 
-    static KnownCluster of(ClusterFile first) {
+    public static KnownCluster of(ClusterFile first) {
         return new KnownCluster(first, first.history(), null);
     }
 
@@ -34,7 +35,7 @@ record KnownCluster(ClusterFile first, EpochHistory history, @Nullable Path dire
     }
 
     /** Reads {@code clusterFile} and the epochs beside it. Throws {@link ConfigRefused}. */
-    static KnownCluster read(Path clusterFile) {
+    public static KnownCluster read(Path clusterFile) {
         return in(clusterFile.toAbsolutePath().resolveSibling(""), ClusterFile.read(clusterFile));
     }
 }
