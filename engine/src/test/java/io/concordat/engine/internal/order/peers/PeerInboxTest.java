@@ -7,6 +7,7 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.SharedByGroups;
+import io.concordat.engine.internal.order.replica.PlainFacts;
 import io.concordat.engine.internal.order.replica.StepStage;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
@@ -41,7 +42,7 @@ class PeerInboxTest implements Flow {
             stage,
             null,
             null,
-            null));
+            new PlainFacts()));
     private final List<Runnable> atLoops = new ArrayList<>();
     private boolean paused;
 

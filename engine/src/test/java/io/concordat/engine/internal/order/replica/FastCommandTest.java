@@ -83,7 +83,7 @@ class FastCommandTest {
                 withApplyLoop(stage),
                 null,
                 null,
-                null);
+                new PlainFacts());
         try {
             FixedEpoch epochs = new FixedEpoch(setup);
             OpenedGroup opened = new GroupOpener(setup, epochs, 1).openAll().get(0);

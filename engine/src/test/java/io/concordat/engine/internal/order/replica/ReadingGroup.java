@@ -194,7 +194,7 @@ final class ReadingGroup {
                 stage,
                 null,
                 new Ed25519Verifier(),
-                new SnapshotReplicaTest.Facts());
+                new PlainFacts());
         try {
             FixedEpoch epochs = new FixedEpoch(setup);
             OpenedGroup opened = new GroupOpener(setup, epochs, 1).openAll().get(0);

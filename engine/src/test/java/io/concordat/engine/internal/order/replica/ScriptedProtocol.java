@@ -123,6 +123,9 @@ public final class ScriptedProtocol implements Protocol {
             ticks.add(now);
             return;
         }
+        if (event instanceof Event.WallClock) {
+            return;
+        }
         events.add(event);
         behaviour.accept(event, out);
         if (event instanceof Event.AdminRequested asked && !silentToOperators) {

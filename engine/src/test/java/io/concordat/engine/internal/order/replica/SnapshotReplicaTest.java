@@ -64,7 +64,7 @@ class SnapshotReplicaTest {
                 stage,
                 ContractNode.NODE,
                 new Ed25519Verifier(),
-                new Facts()));
+                new PlainFacts()));
     }
 
     private StateMachine machine() {
@@ -91,28 +91,6 @@ class SnapshotReplicaTest {
         @Override
         public Bytes query(Query query) {
             return Bytes.EMPTY;
-        }
-    }
-
-    static final class Facts implements HostSetup.NodeFacts {
-        @Override
-        public double cpuSeconds() {
-            return 0;
-        }
-
-        @Override
-        public boolean tls() {
-            return false;
-        }
-
-        @Override
-        public boolean sync() {
-            return true;
-        }
-
-        @Override
-        public void failed(String reason) {
-            throw new AssertionError(reason);
         }
     }
 
