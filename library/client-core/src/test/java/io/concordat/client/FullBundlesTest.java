@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.Release;
 import io.concordat.config.Limits;
 import java.time.Duration;
 import java.util.List;
@@ -24,8 +23,7 @@ class FullBundlesTest {
     private ClientSession session;
 
     /** One command of 100 kB has shown the speed of the link. */
-    private void start(String release, Duration answerTime) {
-        nodes.release = release;
+    private void start(Duration answerTime) {
         session = world.openSession();
         submit(1, 100_000);
         world.runtime.run(answerTime);
@@ -64,7 +62,7 @@ class FullBundlesTest {
     @ParameterizedTest
     @ValueSource(ints = {2_000, 100_000, 500_000, 1_000_000, 1_500_000})
     void aBacklogFillsTheLimitAndNeverExceedsIt(int bytes) {
-        start(Release.NUMBER, Duration.ZERO);
+        start(Duration.ZERO);
         submit(12_000_000 / bytes, bytes);
         for (int answers = 0; answers < 4; answers++) {
             assertThat(bytesInFlight()).isBetween(LIMIT - bytes - 2_000, LIMIT);
@@ -74,23 +72,15 @@ class FullBundlesTest {
 
     @Test
     void fullBundlesLeaveAtOnceAndTheRestWaitsForCompany() {
-        start(Release.NUMBER, Duration.ZERO);
+        start(Duration.ZERO);
         submit(9, 100_000);
         assertThat(commandsInFlight()).containsExactly(2, 2, 2, 2);
     }
 
     @Test
     void aSlowLinkGetsLittleMoreThanItCarriesInOneAttempt() {
-        start(Release.NUMBER, Duration.ofMillis(1_200));
+        start(Duration.ofMillis(1_200));
         submit(20, 100_000);
         assertThat(commandsInFlight()).containsExactly(2, 2);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "0.9.0", "0.13.0"})
-    void anOlderMemberGetsOneLargeBundleAtATime(String release) {
-        start(release, Duration.ZERO);
-        submit(40, 100_000);
-        assertThat(commandsInFlight()).containsExactly(15);
     }
 }

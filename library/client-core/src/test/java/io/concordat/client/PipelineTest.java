@@ -64,7 +64,7 @@ class PipelineTest {
         tight.settle();
         assertThat(tight.nodes.arrived)
                 .extracting(FakeNodes.Arrived::commands)
-                .containsExactly(List.of(large, "small"), List.of("fits"));
+                .containsExactly(List.of(large), List.of("small"), List.of("fits"));
     }
 
     @Test

@@ -237,21 +237,6 @@ class UnorderedReadsTest {
         assertThat(sentOfBurst(10)).isEqualTo(3);
     }
 
-    /** Members before release 0.9 close a connection that is full. */
-    @Test
-    void readsTakeTurnsOnlyOnceTwoVotersHaveHadNoRoomForAnswers() {
-        sentOfBurst(1);
-        world.nodes.wires(4).forEach(wire -> wire.cut("BUSY"));
-        world.settle();
-        assertThat(sentOfBurst(10)).isEqualTo(10);
-
-        world.nodes.opens = false;
-        world.nodes.wires(3).forEach(wire -> wire.cut("BUSY"));
-        assertThat(sentOfBurst(0))
-                .as("one of eleven reads, and a probe for the lost voters")
-                .isEqualTo(2);
-    }
-
     private long sentOfBurst(int reads) {
         world.nodes.arrived.clear();
         for (int i = 0; i < reads; i++) {

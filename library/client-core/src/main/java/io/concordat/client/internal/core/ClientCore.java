@@ -535,11 +535,6 @@ public final class ClientCore {
         }
 
         @Override
-        public CompletableFuture<String> releaseOf(int node) {
-            return statusWithoutHash(node).thenApply(StatusReply::getRelease);
-        }
-
-        @Override
         public void lost(NodeConnection connection, String code, String message) {
             connections.remove(connection);
             if (context.isClosed()) {

@@ -25,15 +25,6 @@ public interface GroupConnection {
         return false;
     }
 
-    /**
-     * Whether the member that gets the commands is known to accept a bundle that fits the limit of its session only
-     * without the answered ones. Members before release 0.14 refuse it until they have settled those. The first call
-     * asks the member for its release.
-     */
-    default boolean acceptsEarlyBundles() {
-        return false;
-    }
-
     void send(Frame frame);
 
     /**

@@ -2,13 +2,11 @@ package io.concordat.client.internal.link;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.change.internal.Release;
 import io.concordat.client.internal.link.Messages.Answer;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.AnswerRoom;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientDialer;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +32,6 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
     final long dialledAt;
     private ClientDialer.@Nullable Link link;
     private boolean ended;
-    private boolean askedForRelease;
-    private boolean acceptsEarlyBundles;
 
     /** Events of an epoch that was not verified yet have been discarded. Only a new connection brings them again. */
     public boolean missedEvents;
@@ -50,9 +46,6 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
 
         /** Before {@link #answered}: the node lets {@code session} have so many commands in flight. */
         void offered(int node, Bytes session, int share);
-
-        /** Completes on the loop, within one attempt. */
-        CompletableFuture<String> releaseOf(int node);
 
         /** Called at most once for a connection, also if it never opened. */
         void lost(NodeConnection connection, String code, String message);
@@ -78,18 +71,6 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
     @Override
     public boolean inTransit() {
         return link != null && !ended && link.inTransit();
-    }
-
-    @Override
-    public boolean acceptsEarlyBundles() {
-        if (!askedForRelease) {
-            askedForRelease = true;
-            CompletableFuture<?> unused = events.releaseOf(node).whenComplete((release, failure) -> {
-                askedForRelease = failure == null;
-                acceptsEarlyBundles = failure == null && Release.isAtLeast(release, 0, 14);
-            });
-        }
-        return acceptsEarlyBundles;
     }
 
     public boolean wasOpened() {

@@ -1,8 +1,6 @@
 package io.concordat.client.internal.reads;
 
 import io.concordat.client.internal.link.ClientContext;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The size that the answer to a read is expected to have: the mean of the latest answers. These are chosen by bytes,
@@ -16,7 +14,6 @@ final class ExpectedAnswers {
     private static final int SAMPLES_PER_CONNECTION = 8;
 
     private final ClientContext context;
-    private final Set<Integer> overflowed = new TreeSet<>();
     private Sample previous = Sample.NONE;
     private Sample current = Sample.NONE;
     private long keepUntil = Long.MIN_VALUE;
@@ -41,23 +38,7 @@ final class ExpectedAnswers {
         }
     }
 
-    /**
-     * {@code node} has closed a connection for lack of room. Members before release 0.9 do that instead of refusing an
-     * answer, perhaps before any has arrived. Returns whether a correct member is among those that have done so.
-     */
-    boolean overflowedAt(int node) {
-        overflowed.add(node);
-        overflowed.retainAll(context.setup.nodes());
-        if (overflowed.size()
-                < context.setup.replies().matchingReplies(context.setup.nodes().size())) {
-            return false;
-        }
-        overflowed.clear();
-        assume(context.setup.limits().connectionOutboundBytes() / 2);
-        return true;
-    }
-
-    /** Answers were lost or late without showing their size. With the size of the window, reads go one at a time. */
+    /** Answers were late without showing their size. With the size of the window, reads go one at a time. */
     void assume(long bytes) {
         restart(new Sample(bytes, 1));
     }

@@ -506,14 +506,12 @@ public final class IdempotentRequests {
     }
 
     public void lost(int node, NodeConnection connection, ErrorCode code, String message) {
-        boolean overflow = code == ErrorCode.BUSY && connection.wasOpened() && expected.overflowedAt(node);
         for (Iterator<Call> all = calls.values().iterator(); all.hasNext(); ) {
             Call call = all.next();
             if (call.node == node) {
                 all.remove();
                 fail(call, code, message);
-            } else if (call.asked == connection
-                    || (overflow && call.frame.kind() == Frame.Kind.BUNDLE && isRead(call))) {
+            } else if (call.asked == connection) {
                 call.asked = null;
             }
         }

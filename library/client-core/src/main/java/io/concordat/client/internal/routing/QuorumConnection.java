@@ -87,15 +87,6 @@ final class QuorumConnection implements GroupConnection {
                 >= primaryFirst.equal;
     }
 
-    /** Only the primary counts, or a faulty backup could slow the client down. */
-    @Override
-    public boolean acceptsEarlyBundles() {
-        return primaryFirst
-                .primary()
-                .filter(GroupConnection::acceptsEarlyBundles)
-                .isPresent();
-    }
-
     long connected() {
         return primaryFirst.members.get().stream().filter(GroupConnection::open).count();
     }

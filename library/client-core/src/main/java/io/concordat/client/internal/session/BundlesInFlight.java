@@ -8,7 +8,6 @@ import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.LateAnswers;
 import io.concordat.client.internal.link.Messages;
 import io.concordat.client.internal.link.SentBundle;
-import io.concordat.config.Limits;
 import io.concordat.runtime.internal.Overlap;
 import io.concordat.transport.Frame;
 import java.util.ArrayList;
@@ -46,12 +45,6 @@ final class BundlesInFlight {
     private long bytes;
     private long lastSent;
     private boolean goBack;
-    /**
-     * Whether the member may be one that refuses {@linkplain GroupConnection#acceptsEarlyBundles early bundles}. A
-     * session that fills its limit would then be refused after most answers. So it sends few large bundles, as the
-     * clients of those releases do.
-     */
-    private boolean oldMember = true;
 
     BundlesInFlight(ClientContext context, CommandWindow window, SessionPace pace) {
         this.context = context;
@@ -69,7 +62,7 @@ final class BundlesInFlight {
         if (goBack || bytes + bytesOfCopies() >= pace.attemptsInFlight() * context.transfers.bytesPerAttempt()) {
             return 0;
         }
-        return Math.min(pace.room(awaited, !oldMember && window.hasUnsent(fullBundle())), roomForReplies());
+        return Math.min(pace.room(awaited, window.hasUnsent(fullBundle())), roomForReplies());
     }
 
     /** For the PBFT backups. A bundle behind them would be late too, and be copied in its turn. */
@@ -121,12 +114,7 @@ final class BundlesInFlight {
 
     /** Takes the next bundle, of up to {@code room} new commands, from the window. Null if none waits or fits. */
     CommandWindow.@Nullable Sending next(int room) {
-        Limits limits = context.setup.limits();
-        long free = awaited.isEmpty() ? Long.MAX_VALUE : limits.sessionPendingBytes() - bytes - HEADERS;
-        if (oldMember) {
-            boolean overfills = free < limits.bundleBytes() && window.hasUnsent(free);
-            return overfills ? null : window.nextSending(room, context.transfers.bytesPerAttempt(), free);
-        }
+        long free = awaited.isEmpty() ? Long.MAX_VALUE : context.setup.limits().sessionPendingBytes() - bytes - HEADERS;
         return window.nextSending(room, fullBundle(), free);
     }
 
@@ -158,9 +146,6 @@ final class BundlesInFlight {
     boolean send(GroupConnection leader, Bundle bundle, long deadline) {
         repeatToNewVoters();
         int size = bundle.encoded().length();
-        if (size >= fullBundle()) {
-            oldMember = !leader.acceptsEarlyBundles();
-        }
         bytes += size;
         long queued = context.flow.sent(size);
         long aloneUntil = leader.primary() == 0 || concernsAllMembers(bundle)
